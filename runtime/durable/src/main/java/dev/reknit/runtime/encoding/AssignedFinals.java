@@ -5,11 +5,12 @@ import java.util.BitSet;
 import java.util.Set;
 
 /**
- * Assigns the final fields of constructed objects that must get their saved value back:
+ * Assigns the saved values to those final fields of constructed objects that must not keep the constructor's value:
  *
  * <ul>
- *   <li>those that the weaver has seen initialized from a clock or a random source, such as ids and timestamps;
- *   <li>those with a mutable library object that cannot be filled in place.
+ *   <li>fields that, according to the weaver, are initialized from a clock or a random source, such as ids and
+ *       timestamps;
+ *   <li>fields that hold a mutable library object that cannot be filled in place.
  * </ul>
  *
  * <p>Not thread-safe.

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * @hidden Internal; not part of the API.
  */
 public final class Audit {
-    /** Work is counted in bytes. Visiting an object takes about as long as reading this many. */
+    /** The work of visiting one object, expressed as the number of bytes that can be read in the same time. */
     private static final int OBJECT = 100;
 
     /** The minimum work for one element of a collection. */
@@ -32,7 +32,8 @@ public final class Audit {
     }
 
     /**
-     * Returns whether the audit is complete. It stops after the last woven object, which millions of values may follow.
+     * Returns whether the audit is complete. The audit stops after the last woven object, even if millions of other
+     * values remain unvisited.
      */
     public boolean isDone() {
         return walk.isDone() || met >= table.fingerprints().count();

@@ -36,7 +36,8 @@ public final class CallEncoding {
     }
 
     /**
-     * Creates an encoder that reserves some bytes for the caller at the start of {@link #bytes}. They count as written.
+     * Creates an encoder that reserves some bytes for the caller at the start of {@link #bytes}. The reserved bytes
+     * count towards the length of the encoding.
      */
     public CallEncoding(ClassTable classes, int room) {
         this.classes = classes;

@@ -51,7 +51,10 @@ final class Comparators {
         return of.isEmpty() ? null : of.get(0);
     }
 
-    /** The JDK does not reveal a lambda within {@code nullsFirst}, so such a comparator counts as a lambda itself. */
+    /**
+     * The serializer of comparators such as {@code nullsFirst}. The JDK does not expose a lambda that such a comparator
+     * wraps, so the comparator is then treated as a lambda itself.
+     */
     private static final class Nulls extends Serializer {
         private final Serializer plain;
         private final Serializer ofLambda;

@@ -5,7 +5,7 @@ package dev.reknit.runtime.encoding;
  */
 enum Contents {
     NONE('-', 0),
-    /** References. */
+    /** Elements, each encoded as a reference. */
     ELEMENTS('L', 0),
     /** References in pairs: key, value. */
     ENTRIES('L', 0),

@@ -25,7 +25,7 @@ final class Conversion {
         return BOXES.getOrDefault(type, type.charAt(0));
     }
 
-    /** Whether both are primitive types, and the second holds all values of the first. */
+    /** Returns whether both types are primitive, and the second can hold all values of the first. */
     static boolean isWider(char from, char to) {
         return WIDER.getOrDefault(from, "").indexOf(to) >= 0;
     }

@@ -30,7 +30,10 @@ final class EagerObjects {
 
     private final BitSet all = new BitSet();
 
-    /** The slots that were examined, and (in {@code leading}) those whose instantiation requires an eager object. */
+    /**
+     * The slots that have been examined. The next field holds the examined slots whose instantiation requires an eager
+     * object.
+     */
     private final BitSet known = new BitSet();
 
     private final BitSet leading = new BitSet();

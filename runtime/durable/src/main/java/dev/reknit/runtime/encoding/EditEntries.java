@@ -8,7 +8,10 @@ final class EditEntries {
     /** The first byte of an entry with edits. Changes by key begin with 0 or 1. */
     static final byte EDITS = 2;
 
-    /** The first byte of an entry that names the revision of the whole collection before it. */
+    /**
+     * The first byte of an entry that declares the revision of the collection that was written whole just before the
+     * entry.
+     */
     static final byte REVISION = 3;
 
     /** The first byte of changes by key that readers match by the bytes of the keys alone. */

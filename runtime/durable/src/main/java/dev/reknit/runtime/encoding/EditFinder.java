@@ -23,7 +23,10 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
         this.lock = lock;
     }
 
-    /** Returns false, and adds nothing, if no recorder knows all changes. */
+    /**
+     * Adds the changes that the collection's recorder has recorded. Returns false, and adds nothing, if there is no
+     * recorder or it has missed changes.
+     */
     boolean addRecorded(Object collection, Serializer serializer, EditHistory history) {
         SpliceRecorder recorder = history.recorder;
         if (recorder == null || !recorder.isComplete(collection, lock)) {

@@ -15,7 +15,10 @@ final class EditHistories {
 
     final Scan scan;
 
-    /** The histories in the checkpoint file that was encoded last, until that is known to be durable. */
+    /**
+     * The histories of the objects in the checkpoint file that was encoded last. Kept until that file is known to be
+     * durable.
+     */
     List<History> ofFile = List.of();
 
     private final ObjectTable table;
@@ -84,14 +87,18 @@ final class EditHistories {
     }
 
     /**
-     * Makes the next change of each object write it whole. Keeps the field histories, which an {@link Audit} compares.
+     * Causes each object to be written whole at its next change. Keeps the field histories, which an {@link Audit}
+     * needs for its comparisons.
      */
     void forgetAll() {
         byNumber.values().removeIf(EditHistory.class::isInstance);
         byNumber.values().forEach(each -> each.reset(History.NONE));
     }
 
-    /** Sets the histories aside. An encoding of the whole graph continues those of the objects that it reaches. */
+    /**
+     * Sets the current histories aside, before the whole graph is encoded. That encoding takes over the histories of
+     * the objects that it reaches.
+     */
     void beginAnew() {
         previous = byNumber;
         byNumber = new HashMap<>();

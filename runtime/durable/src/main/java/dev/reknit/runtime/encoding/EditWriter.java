@@ -23,7 +23,10 @@ final class EditWriter {
 
     private static final int MIN_OBJECT_BYTES = 256;
 
-    /** The size from which a collection gets a recorder at once; a smaller one gets it when it is first compared. */
+    /**
+     * The size from which a collection gets a recorder immediately. A smaller collection gets a recorder when it is
+     * first compared.
+     */
     private static final int MIN_RECORDED = 32;
 
     private final EditHistories histories;
@@ -88,9 +91,9 @@ final class EditWriter {
     }
 
     /**
-     * Writes an object. If that throws, it is left without a history.
+     * Writes an object. If writing throws, the object is left without a history.
      *
-     * @param isSaved whether the readers of this encoding have a revision of it
+     * @param isSaved whether the readers of this encoding already have a revision of the object
      */
     void write(Object object, long number, Serializer serializer, boolean isSaved) {
         History before = isSaved ? histories.get(number) : histories.previous(number);

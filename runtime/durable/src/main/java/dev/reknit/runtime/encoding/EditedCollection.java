@@ -87,9 +87,9 @@ final class EditedCollection {
     }
 
     /**
-     * Returns the edited body, which the graph holds from now on; null if the graph already holds it.
+     * Returns the edited body, and hands it over to the graph; null if the graph already holds the current body.
      *
-     * @throws StateReadException if an edit is missing or does not fit
+     * @throws StateReadException if an edit is missing or does not match the body
      */
     @Nullable
     PieceTable take() {

@@ -275,7 +275,10 @@ public final class EffectFingerprints {
             return Objects.deepEquals(array, before);
         }
 
-        /** The internals of an object with a serialized form have no labels, so it is hashed if any copy differs. */
+        /**
+         * Reports the copied objects that have changed. The internals of an object with a serialized form have no
+         * labels, so such an object is hashed whenever any of the copies differs.
+         */
         @Override
         public void copied(Several all) {
             List<Object> differing = new ArrayList<>(0);

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handling of final fields. The value of a final field must exist before its holder is instantiated; in a
- * constructed object, it already exists and cannot be replaced.
+ * Helper methods for restoring final fields. The value of a final field must exist before the object that holds it is
+ * instantiated. In an already constructed object, the value exists and cannot be replaced.
  */
 final class FinalFields {
     /**
@@ -163,7 +163,8 @@ final class FinalFields {
                     && (!Serializers.isInline(now)
                             || now instanceof InstantSource
                             || SaveableSerializer.isInjected(now))) {
-                // The value may be another durable object, for example, which reading the value would construct.
+                // Do not read the saved value: it may be another durable object, for example, and reading would
+                // construct that object.
                 return false;
             }
             Object then = in.boxed(letter);

@@ -9,7 +9,10 @@ enum Form {
     IN_PLACE,
     /** Reading the form yields the object, by {@code readResolve}. */
     RESOLVED,
-    /** As {@link #RESOLVED}, for an object that never changes. A final field keeps the constructor's object. */
+    /**
+     * As {@link #RESOLVED}, for an object that never changes. A final field keeps the object that the constructor
+     * assigned to it.
+     */
     IMMUTABLE;
 
     private static final Form[] ALL = values();

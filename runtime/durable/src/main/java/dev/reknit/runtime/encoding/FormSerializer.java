@@ -107,7 +107,10 @@ final class FormSerializer extends Serializer {
         }
     }
 
-    /** Returns whether reading has replaced a saved array or collection by a copy, which no checkpoint has. */
+    /**
+     * Returns whether deserialization has replaced a saved array or collection with a copy. Such a copy is not in any
+     * checkpoint.
+     */
     private static boolean hasCopied(Object read, List<Object> contents) {
         Set<Object> saved = Collections.newSetFromMap(new IdentityHashMap<>(0));
         contents.stream().filter(FormSerializer::mayBeCopied).forEach(saved::add);

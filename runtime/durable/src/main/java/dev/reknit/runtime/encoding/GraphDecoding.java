@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class GraphDecoding {
-    /** Bounds the recursion through final fields. From half this depth on, objects are created deepest first. */
+    /** Limits the recursion depth through final fields. Beyond half of it, objects are created deepest first. */
     static final int MAX_DEPTH = 200;
 
     private final StateTypes types;
@@ -61,7 +61,7 @@ public final class GraphDecoding {
 
     private int depth;
 
-    /** Whether the current value belongs to a removed field. {@link #lenientSlots} has the objects reached that way. */
+    /** Whether the current value belongs to a removed field. {@link #lenientSlots} lists such fields' objects. */
     private boolean lenient;
 
     /** The slots whose objects are completely restored. */

@@ -9,7 +9,7 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 
 /**
- * The facts about a class that {@link WrittenHash} needs. They are cached, because checking an object against several
+ * The properties of a class that {@link WrittenHash} needs. They are cached, because checking an object against several
  * interfaces takes longer than reading its fields.
  */
 final class HashedClass {

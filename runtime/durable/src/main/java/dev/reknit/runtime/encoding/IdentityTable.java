@@ -34,8 +34,8 @@ final class IdentityTable {
     private int shift = Integer.SIZE - 1;
 
     /**
-     * The first {@link #let} entries are {@link Known} references, and the others are the objects themselves. The
-     * length is the capacity of the index.
+     * The objects, in insertion order. The first {@link #let} entries are weak {@link Known} references, and the others
+     * are the objects themselves. The length of this array is the capacity of the index.
      */
     private @Nullable Object[] objects = NO_OBJECTS;
 

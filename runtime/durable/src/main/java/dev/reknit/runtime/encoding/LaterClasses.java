@@ -26,7 +26,7 @@ public final class LaterClasses {
         boolean mayBeMade(ClassLoader loader, String name, Set<String> allowed);
     }
 
-    /** Installs the judge of classes that are on no allowlist. Called by the agent. */
+    /** Installs the judge that decides on classes that are not on any allowlist. Called by the agent. */
     public static void ask(Judge whom) {
         judge = whom;
     }

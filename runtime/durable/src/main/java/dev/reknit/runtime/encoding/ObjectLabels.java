@@ -263,9 +263,10 @@ final class ObjectLabels {
     // ---- saving
 
     /**
-     * Returns the number and the label of each labeled object that a whole encoding has written.
+     * Returns the number and the label of each labeled object that a full encoding has written.
      *
-     * @param isCommitted whether no rollback can bring back the other objects, which are then released
+     * @param isCommitted whether no rollback can make the unwritten objects reachable again; if so, their labels are
+     *     discarded
      */
     byte[] save(List<Object> written, boolean isCommitted) {
         ByteBuffer to = ByteBuffer.allocate(committed.isEmpty() ? 0 : 2 * Long.BYTES * written.size());

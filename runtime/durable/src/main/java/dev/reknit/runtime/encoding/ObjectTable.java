@@ -159,7 +159,10 @@ public final class ObjectTable extends Numbers {
     private static final class Marks extends Keeper {
         private final Listener listener;
 
-        /** The maps that have a {@link KeyCount}, weakly and by identity; null before the first. */
+        /**
+         * The maps that have a {@link KeyCount}, held weakly and compared by identity; null until the first such map is
+         * added.
+         */
         private volatile @Nullable Map<Object, Boolean> counted;
 
         Marks(Listener listener) {
@@ -173,8 +176,8 @@ public final class ObjectTable extends Numbers {
 
         @Override
         protected boolean told(Marked collection, @Nullable Object key) {
-            // A single key can be reported here only if it is found by its bytes. For other keys, only an undo log
-            // still has the stored key object after a removal.
+            // Report an individual key only if it can be matched by its bytes. For any other key, the stored key object
+            // is needed, and after a removal only an undo log still has that object.
             return Keys.isFoundByBytes(collection, key) && listener.written(collection, key);
         }
 
@@ -488,7 +491,9 @@ public final class ObjectTable extends Numbers {
         return number(object) > last;
     }
 
-    /** Makes the next change of each collection write it whole, because a committed checkpoint has become invalid. */
+    /**
+     * Causes each collection to be written whole at its next change, because a committed checkpoint has become invalid.
+     */
     public void forgetEdits() {
         histories.forgetAll();
         classesInLog = 0;
@@ -721,7 +726,10 @@ public final class ObjectTable extends Numbers {
         return fingerprints;
     }
 
-    /** Declares an object's current contents as saved. For a woven object, an {@link Audit} then expects them. */
+    /**
+     * Records an object's current contents as its saved contents. For a woven object, an {@link Audit} later compares
+     * the object with those contents.
+     */
     public void expect(Object object) {
         long number = wovenNumber(object);
         if (number != 0 && trial.write(object)) {

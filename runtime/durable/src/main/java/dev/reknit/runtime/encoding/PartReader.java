@@ -78,7 +78,10 @@ final class PartReader extends StateWriter {
         return parts;
     }
 
-    /** A library's hash table writes its entries in an order that depends on its history, so order is ignored. */
+    /**
+     * Returns the parts of a serialized form as unordered parts, because a library's hash table writes its entries in
+     * an order that depends on its history.
+     */
     private static List<Part> ofForm(List<@Nullable Object> contents) {
         List<Part> parts = new ArrayList<>();
         for (Object each : contents) {

@@ -179,7 +179,7 @@ final class PieceTable {
         copy(tree.right, from - before - count, end - before - count, to);
     }
 
-    /** A range of a block, and the root of a subtree with its totals. */
+    /** A node of the tree: a range of elements in a block, together with the totals of the node's subtree. */
     private static final class Piece {
         final ElementBlock block;
         final int from;

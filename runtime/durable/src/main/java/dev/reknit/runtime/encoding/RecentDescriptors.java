@@ -13,7 +13,10 @@ final class RecentDescriptors {
     private static final int HASHED_BYTES = 128;
     private static final int MAX_BYTES = 4 << 10;
 
-    /** Needs no synchronization, since entries are immutable and a lost one is parsed again. */
+    /**
+     * The cache entries. No synchronization is needed, since entries are immutable, and a descriptor whose entry is
+     * lost is simply parsed again.
+     */
     private static final @Nullable Entry[] ENTRIES = new Entry[SLOTS];
 
     @SuppressWarnings("ArrayRecordComponent")

@@ -73,7 +73,10 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
         }
     }
 
-    /** Follows the variables that each class passes on to its supertypes, from this type down to the subtype. */
+    /**
+     * Binds the type variables of each class from this type down to the subtype, by following the variables that each
+     * class passes to its supertypes.
+     */
     private void bindDown(Class<?> subtype, Map<Type, ResolvedType> bound) {
         if (subtype == raw) {
             bindOwn(bound);

@@ -95,7 +95,10 @@ public final class Settling {
         return any;
     }
 
-    /** Returns false for an overridden method, so that the override is called only once. */
+    /**
+     * Returns whether a method is not overridden. Overridden methods are skipped, so that the override is called only
+     * once.
+     */
     private boolean isLast(Method method) {
         return Modifier.isPrivate(method.getModifiers())
                 || methods.stream()

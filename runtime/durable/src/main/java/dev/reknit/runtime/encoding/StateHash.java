@@ -113,7 +113,10 @@ public record StateHash(long value, Map<String, Integer> classes) {
             return held.mapToLong(each -> finalValues(each, visited, depth + 1)).sum();
         }
 
-        /** A library's hash table writes its entries in an order that depends on its history, so order is ignored. */
+        /**
+         * Hashes a serialized form regardless of order, because a library's hash table writes its entries in an order
+         * that depends on its history.
+         */
         private long ofForm(List<StateNode> contents) {
             String bytes = String.valueOf(((StateNode.Value) contents.get(0)).value());
             return pair(

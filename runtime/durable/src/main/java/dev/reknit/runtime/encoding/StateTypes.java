@@ -284,7 +284,7 @@ public final class StateTypes {
         return byName.get(name);
     }
 
-    /** Whether a class, as it was loaded, extends or implements one that is allowed. */
+    /** Returns whether a loaded class extends or implements an allowed class. */
     private boolean isKindOf(Class<?> type) {
         return byName.values().stream().anyMatch(each -> each.isAssignableFrom(type));
     }

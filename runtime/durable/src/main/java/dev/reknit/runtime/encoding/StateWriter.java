@@ -385,7 +385,7 @@ public sealed class StateWriter permits FieldSum, FieldValues, PartReader {
         return refusal(found, null);
     }
 
-    /** As {@link #refusal(String)}, where no object of {@code type} can be saved. */
+    /** As {@link #refusal(String)}, for the case that no object of {@code type} can be saved. */
     RuntimeException refusal(String found, @Nullable Class<?> type) {
         return numbers instanceof CallNumbers && trace == null
                 ? new StateCaptureException(

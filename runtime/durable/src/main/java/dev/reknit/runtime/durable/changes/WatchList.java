@@ -78,7 +78,10 @@ public final class WatchList {
      */
     private final Deque<Entry> arguments = new ArrayDeque<>(0);
 
-    /** Objects without a number that calls have copied, and may have added to the state. By identity. */
+    /**
+     * Objects that have no number yet, that calls have copied, and that those calls may have added to the state.
+     * Compared by identity.
+     */
     private @Nullable Cache<Object, Boolean> candidates;
 
     /** Whether another thread has read a part during a call. That thread may be working on behalf of the call. */
@@ -211,7 +214,10 @@ public final class WatchList {
 
     // ---- comparing
 
-    /** Notes that a call may have changed an object, so that the change does not count as one from outside. */
+    /**
+     * Notes that a call may have changed an object, so that the change is not later mistaken for one made outside of
+     * calls.
+     */
     void changedByCall(Object object) {
         if (arguments.isEmpty()) {
             return;
@@ -429,7 +435,8 @@ public final class WatchList {
     }
 
     /**
-     * Returns a receiver for the changes that a checkpoint finds, which warns of those that no call would have found.
+     * Returns a consumer for the changed parts that a checkpoint finds. The consumer warns about changes that no call
+     * would have detected.
      */
     Consumer<Object> lateChangeReporter() {
         if (searches == MAX_SEARCHES || table.comparesLittle()) {

@@ -14,7 +14,7 @@ final class CheckpointFiles {
     private final ObjectContext object;
     private final Runnable pruneJournal;
 
-    /** The oldest file when the journal was last pruned for this object. */
+    /** The object's oldest checkpoint file at the time when the journal was last pruned for this object. */
     private @Nullable StoredCheckpoint prunedFor;
 
     CheckpointFiles(ObjectContext object, Runnable pruneJournal) {

@@ -4,14 +4,14 @@ package dev.reknit.runtime.durable.checkpoint;
 public enum CheckpointReason {
     /** The configured number of calls has changed the object. */
     EVERY,
-    /** The interval since a change has passed. */
+    /** The configured interval has elapsed since the object was changed. */
     INTERVAL,
 
     /** The redo records since the last checkpoint have reached their limit. */
     LOG_SIZE,
     /** An event occurred for which a checkpoint is configured. */
     EVENT,
-    /** The application or an operator has asked for it. */
+    /** The application or an operator has requested a checkpoint. */
     ASKED,
     /** The object has been idle for a while, and may be abandoned. */
     LEFT_ALONE,

@@ -31,12 +31,15 @@ import org.jspecify.annotations.Nullable;
  * continue. It runs on the store's checkpoint writer, so there is one at a time. The caller keeps the object reachable.
  */
 final class CheckpointTask {
-    /** If merging has failed for this many increments, a full checkpoint is taken from the object. */
+    /**
+     * The number of unmerged increments at which the object itself is written as a full checkpoint. Only reached if
+     * merging keeps failing.
+     */
     private static final int MAX_INCREMENTS = 256;
 
     private static final long MAX_SHUTDOWN_WAIT_SECONDS = 5;
 
-    /** How often to encode a state whose collections another thread is changing. */
+    /** The maximum number of attempts to encode a state whose collections another thread is changing. */
     private static final int MAX_ATTEMPTS = 5;
 
     private final CallJournal journal;
@@ -64,7 +67,7 @@ final class CheckpointTask {
     /** The file that this one builds on; null for a full checkpoint. */
     private @Nullable StoredCheckpoint base;
 
-    /** Null until the changes were taken from the state, as are the next two fields. */
+    /** The changes to write. This field and the next two are null until the changes have been taken from the state. */
     private @Nullable ChangedParts taken;
 
     private @Nullable EncodedCheckpoint encoded;
@@ -225,7 +228,7 @@ final class CheckpointTask {
 
     private boolean encode(Object self) {
         ObjectLog log = object.log();
-        store.store().hasten(log.last()); // The journal is written while the state is encoded.
+        store.store().hasten(log.last()); // Overlaps the journal write with encoding the state.
         boolean logsFirst = journal.backsFiles() && store.store().failure() == null;
         if (!unsaved.findChanges(isLast(), logsFirst)
                 && !needed

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * stated otherwise.
  */
 public final class Checkpointer implements ChangeListener, CheckpointRequests {
-    /** The number of journal records up to which recovering a released object takes negligible time. */
+    /** Recovering a released object takes negligible time if it reads at most this many journal records. */
     private static final long FAR_BEHIND = 1_000;
 
     private final ObjectContext object;
@@ -135,7 +135,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         return LogCheckpoint.isPacked(journal);
     }
 
-    /** Returns whether a call has changed the object, or a journaled one has returned. */
+    /** Returns whether a call has changed the object, or a journaled call has returned. */
     public boolean isUsed() {
         return used || journal.count() > 0;
     }
@@ -156,7 +156,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         return written;
     }
 
-    /** Writes a checkpoint of the changes within another task of the checkpoint writer. */
+    /** Writes a checkpoint of the changes immediately. Called from within a task of the checkpoint writer. */
     public void writeNow(Object self, CheckpointReason reason) {
         writeNow(self, reason, false);
     }
@@ -217,14 +217,17 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         }
     }
 
-    /** Returns whether the next object with this identity would have to read much of the journal. */
+    /** Returns whether recovering this object again would have to read a large part of the journal. */
     private boolean isFarBehind() {
         StoredCheckpoint newest = journal.newestFile();
         return object.log().last() - (newest == null ? 0 : newest.position()) > FAR_BEHIND
                 && object.measures().changes() > 0;
     }
 
-    /** Saves the changes that pin the object, and waits for that; returns whether it can now be garbage collected. */
+    /**
+     * Saves the changes that pin the object, and waits until they are saved. Returns whether the object can now be
+     * garbage collected.
+     */
     public boolean unpin() {
         return pin.saveNow();
     }

@@ -56,7 +56,7 @@ final class LogCheckpoint {
                 return true;
             });
         } catch (RuntimeException failure) {
-            return false; // The attempt to write a file reports the cause.
+            return false; // The checkpoint file is tried next, and reports the cause.
         }
         if (!unsaved.volume().isSmall()) {
             return false;

@@ -119,7 +119,7 @@ final class Triggers {
         }
     }
 
-    /** Adds the duration of a checkpoint to the average, on which an automatic interval depends. */
+    /** Adds the duration of a checkpoint to the moving average from which the automatic interval is computed. */
     void recordCost(long nanos) {
         costNanos += (nanos - costNanos) * WEIGHT;
     }

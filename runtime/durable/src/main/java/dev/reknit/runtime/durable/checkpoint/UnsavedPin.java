@@ -27,7 +27,7 @@ final class UnsavedPin {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    /** The delay is at least this multiple of the cost of the last checkpoint or comparison. */
+    /** The timer's delay is at least this multiple of the duration of the last checkpoint or comparison. */
     private static final long COST_FACTOR = 50;
 
     private static final long MAX_WAIT_SECONDS = 30;
@@ -64,7 +64,7 @@ final class UnsavedPin {
         this.requests = requests;
     }
 
-    /** Pins the object for a change that no journal record has. Does not block. */
+    /** Pins the object because it has a change that is not in the journal. Does not block. */
     void changed() {
         if (pinned == null || isUnchanged) {
             pinChanged();
@@ -137,7 +137,10 @@ final class UnsavedPin {
         }
     }
 
-    /** Makes the checkpoint writer compare the watched parts; later, if calls keep the lock busy. */
+    /**
+     * Submits a comparison of the watched parts to the checkpoint writer. If calls keep the lock busy, the comparison
+     * is rescheduled.
+     */
     private CompletableFuture<@Nullable Void> compare() {
         Object self = pinned;
         return object.store().writer().submit(() -> {
@@ -202,7 +205,10 @@ final class UnsavedPin {
         Reference.reachabilityFence(self);
     }
 
-    /** Saves the changes that pin the object, and waits for that; returns whether it is unpinned. */
+    /**
+     * Saves the changes that pin the object, and waits until they are saved. Returns whether the object is now
+     * unpinned.
+     */
     boolean saveNow() {
         if (isPinned() || requests.isRequested()) {
             try {

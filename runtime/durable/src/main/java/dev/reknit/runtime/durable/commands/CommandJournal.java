@@ -50,7 +50,10 @@ public final class CommandJournal extends CallJournal {
     /** The position of the logged checkpoint with the constructed state; 0 if there is none. */
     private long constructedAt;
 
-    /** The {@link #count} when the last call ended, which shows whether the next one is journaled. */
+    /**
+     * The value of {@link #count} when the last call ended. A different value at the end of the next call shows that
+     * the call was journaled.
+     */
     private long entries;
 
     public CommandJournal(ObjectContext object, ChangeListener listener) {

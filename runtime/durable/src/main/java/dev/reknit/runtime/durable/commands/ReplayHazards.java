@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the replay problems of a class that was woven to log effects, when it logs calls after all: configuration has
- * replicated its store, or a subclass logs calls. The weaver lists them in the class's marker, one per line, after
- * {@code E} for an error or {@code W} for a warning. Thread-safe.
+ * Reports the replay problems of a class that was woven to log effects but has its calls logged instead. This happens
+ * if its store is configured to be replicated, or if a subclass logs calls. The weaver lists the problems in the
+ * class's marker field, one per line, prefixed with {@code E} for an error or {@code W} for a warning. Thread-safe.
  */
 public final class ReplayHazards {
     private static final String MARKER = "reknit$effects";

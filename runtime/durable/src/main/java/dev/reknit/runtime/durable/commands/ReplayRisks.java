@@ -6,8 +6,8 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 
 /**
- * Reads the changes of a journaled call, and notes the signs that its replay may have another effect. The effects of
- * such a call are logged as values. Guarded by the object's lock.
+ * Reads the changes of a journaled call, and records any indication that replaying the call could have a different
+ * effect. The effects of such a call are logged as values. Guarded by the object's lock.
  */
 final class ReplayRisks implements CallChanges.Source {
     private boolean nondeterministic;

@@ -65,10 +65,10 @@ public abstract class CallJournal implements JournalMode {
     }
 
     /**
-     * Notes the end of a call that is within no other call on the object.
+     * Notes the end of an outermost call on the object.
      *
-     * @param settled whether no enclosing call on another object can roll it back
-     * @return whether it counts as a change
+     * @param settled whether no enclosing call on another object can roll the call back
+     * @return whether the call counts as a change
      */
     public abstract boolean callEnded(UndoLog log, int from, boolean settled);
 
@@ -123,7 +123,10 @@ public abstract class CallJournal implements JournalMode {
                         }));
     }
 
-    /** Appends the constructed state by the given action. If it cannot be saved, that is reported. */
+    /**
+     * Runs the given action to append the constructed state, unless a checkpoint exists. Reports a failure if the state
+     * cannot be saved.
+     */
     protected final void saveConstructed(Runnable append) {
         unsaved.adoptWrittenFile();
         if (!unsaved.hasCheckpoint()) {
@@ -137,8 +140,9 @@ public abstract class CallJournal implements JournalMode {
     }
 
     /**
-     * Commits the parts that a failed call on another object has restored, before its caller sees the failure.
-     * Encodings do not wait for such calls, so the store may have their changes. Takes the lock, and does not throw.
+     * Commits the parts that the rollback of a failed call on another object has restored, before the caller sees the
+     * failure. This object may have been encoded while that call was running, so the store may contain the rolled-back
+     * changes. Takes the lock, and does not throw.
      */
     public final void commitRestoredParts() {
         if (!encoded || !object.saves() || object.hasReplicas()) {
@@ -190,13 +194,14 @@ public abstract class CallJournal implements JournalMode {
     }
 
     /**
-     * Checks in the verification mode that recovery would find the state in memory, if the mode stores effects.
+     * Checks that recovery would reproduce the state that is in memory. Applies only in verification mode, and only if
+     * the journal mode logs effects.
      *
      * @param pending the record that is about to be appended; null if the call commits none
      */
     void verify(Object call, @Nullable EncodedCheckpoint pending) {}
 
-    /** Notes that the journal has a record, which ends at a position. */
+    /** Notes that a record has been appended to the journal, and ends at the given position. */
     public void appended(EncodedCheckpoint record, long position) {
         unsaved.recordAppended(record, position);
     }
@@ -215,8 +220,8 @@ public abstract class CallJournal implements JournalMode {
     }
 
     /**
-     * Returns whether the journal must contain everything that is in the next file, so that the journal can replace a
-     * damaged file.
+     * Returns whether the journal must contain everything that is in the next file, so that recovery can use the
+     * journal if the file is damaged.
      */
     public boolean backsFiles() {
         return false;
@@ -236,7 +241,7 @@ public abstract class CallJournal implements JournalMode {
         return false;
     }
 
-    /** Returns whether the object may do without files, and leave its records to compaction. */
+    /** Returns whether the object may skip checkpoint files, and rely on compaction to move its records into a pack. */
     public abstract boolean allowsPacking();
 
     /**

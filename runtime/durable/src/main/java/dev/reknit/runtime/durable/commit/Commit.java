@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  * The commit path of journaled and atomic calls: writes the unsaved changes of some objects of one store as one redo
  * record.
  *
- * <p>The steps are {@link #encode}, then {@link #append} or {@link #spill}, then {@link #appended}. If one of the first two
- * fails, {@link #abandon} leaves the changes for the next commit. The caller holds the locks of all objects throughout,
- * and waits for the fsync after releasing them. A commit that has ended can be used again.
+ * <p>The steps are {@link #encode}, then {@link #append} or {@link #spill}, then {@link #appended}. If one of the first
+ * two fails, {@link #abandon} leaves the changes for the next commit. The caller holds the locks of all objects
+ * throughout, and waits for the fsync after releasing them. A commit that has ended can be used again.
  */
 final class Commit implements RecordWriter {
-    /** No label, or no arguments. */
+    /** The empty array that represents a missing label or missing arguments. */
     static final byte[] NONE = {};
 
-    /** How often to encode a state whose collections another thread is changing. */
+    /** The maximum number of attempts to encode a state whose collections another thread is changing. */
     private static final int ATTEMPTS = 5;
 
     private static final int SECTION_BYTES = 5 * CommitRecord.NUMBER_BYTES;
@@ -191,7 +191,7 @@ final class Commit implements RecordWriter {
         }
     }
 
-    /** Ends a commit that {@link #isEmpty} without a record. */
+    /** Ends a commit without appending a record. Used if {@link #isEmpty} returns true. */
     void skip() {
         for (int i = 0; i < members.size(); i++) {
             Member each = members.get(i);
@@ -201,7 +201,7 @@ final class Commit implements RecordWriter {
         }
     }
 
-    /** Notes that the journal does not have the changes. */
+    /** Abandons the commit, so that its changes remain unsaved and go into the next commit. */
     void abandon() {
         for (Member each : members) {
             if (each.changes != null) {

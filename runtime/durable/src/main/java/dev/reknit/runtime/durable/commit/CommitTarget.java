@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.commit;
 
 /**
- * The view that commits have of a durable object. A commit finds it as the listener of the object's lock. The caller
- * holds that lock.
+ * A durable object as seen by a commit. The commit obtains this interface as the listener of the object's lock. Callers
+ * must hold that lock.
  */
 public interface CommitTarget {
     /** Returns the object's journal. Needs no lock. */

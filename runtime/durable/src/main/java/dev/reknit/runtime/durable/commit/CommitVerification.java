@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitVerification {
 
-    /** The thread that writes checkpoints may merge or prune files while they are read. */
+    /**
+     * The maximum number of attempts to read the stored state. Retries are needed because the checkpoint writer may
+     * merge or prune files while they are being read.
+     */
     private static final int ATTEMPTS = 5;
 
     private final ObjectContext object;
@@ -131,6 +134,6 @@ final class CommitVerification {
         return new StaleReference(type.getName(), key);
     }
 
-    /** Stands for a durable object that only the stored state refers to. */
+    /** A placeholder for a durable object that only the stored state refers to. */
     private record StaleReference(String type, @Nullable String key) {}
 }

@@ -26,7 +26,10 @@ public final class EarlyReads {
     private final Store store;
     private final Runnable await = this::await;
 
-    /** The position of the last record that its caller waits for; 0 if there was none. Written with the lock held. */
+    /**
+     * The position of the last record whose caller waits for it to become durable; 0 if there was none. Written with
+     * the lock held.
+     */
     private final AtomicLong awaited = new AtomicLong();
 
     /** Whether the holder of the lock has appended the record at the {@code awaited} position. */
@@ -34,7 +37,7 @@ public final class EarlyReads {
 
     private boolean holderChanged;
 
-    /** Not volatile, since the store drops repeated reports. */
+    /** Whether an early read has been reported. Need not be volatile, since the store drops repeated reports. */
     private boolean reported;
 
     private boolean reportedOverlap;

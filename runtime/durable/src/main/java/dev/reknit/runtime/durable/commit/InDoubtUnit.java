@@ -37,7 +37,10 @@ public final class InDoubtUnit {
     private final List<StoreParticipant> stores = new ArrayList<>();
     private final List<Suspended> objects = new ArrayList<>();
 
-    /** Keeps an object reachable, so that nobody constructs it again from the undecided log. */
+    /**
+     * An object of the in-doubt unit. This record keeps the object reachable, so that it is not recovered again from a
+     * journal that lacks the unit's outcome.
+     */
     private record Suspended(
             CommitTarget target, Object self, @Nullable StateImage committed) {
         ObjectContext context() {
@@ -75,7 +78,7 @@ public final class InDoubtUnit {
         return decides instanceof OuterTransaction || (decides instanceof StoreParticipant store && !store.isClosed());
     }
 
-    /** Returns false for a participant that only a restart can resolve. */
+    /** Adds a prepared participant. Returns false if only a restart can resolve the participant. */
     private boolean add(Participant prepared) {
         if (!(prepared instanceof StoreParticipant store)) {
             return false;

@@ -24,7 +24,7 @@ final class RedoCall extends JournalGate.JournaledCall {
     private @Nullable JournaledMethod method;
     private boolean waits;
 
-    /** Finishes the encoding of the arguments while they are being put. */
+    /** Returns the encoded arguments. Set while the call's arguments are being added. */
     private @Nullable Supplier<byte[]> encoding;
 
     private byte[] arguments = Commit.NONE;

@@ -29,7 +29,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
     private final ObjectLog records;
     private final Commit commit;
 
-    /** The running call, or the last one, which its thread can use again. */
+    /** The running call, or else the last call. The thread that made the last call can reuse the instance. */
     private @Nullable RedoCall current;
 
     private boolean lastCallChanged;
@@ -93,7 +93,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
             unsaved().pending().markFileStale();
         }
         calls++;
-        // A call without changes waits for the earlier ones, since its result may depend on them.
+        // A call without changes waits until the earlier records are durable, since its result may depend on them.
         long position = records.last();
         call.committed(position);
         if (method.isAwaitedByReaders()) {
@@ -226,7 +226,10 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         return true;
     }
 
-    /** The live object writes large changes at less cost than compaction merges them. */
+    /**
+     * Returns whether the object is not packed and has large changes. Writing such changes from the live object is
+     * cheaper than merging them during compaction.
+     */
     @Override
     public boolean isCostlyToCompact() {
         return unsaved().volume().isLarge() && !listener().isPacked();

@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable objects that an encoding refers to, and that were never saved. They are saved before the encoding,
- * because from the key alone, recovery would construct them without their constructors' arguments. Thread-safe.
+ * Tracks the durable objects that an encoded state refers to, and that have never been saved. They are saved before the
+ * encoded state, because recovery would otherwise construct them from their keys alone, without the other constructor
+ * arguments. Thread-safe.
  */
 public final class ReferredObjects {
     private final ObjectContext from;
@@ -43,7 +44,7 @@ public final class ReferredObjects {
         unsaved = all;
     }
 
-    /** Notes that the encoding is not saved after all. */
+    /** Discards the collected objects, because the encoded state that refers to them will not be saved. */
     public void forget() {
         if (unsaved != null) {
             take();
@@ -57,10 +58,10 @@ public final class ReferredObjects {
     }
 
     /**
-     * Saves the objects, and those that they refer to in turn.
+     * Saves the collected objects, and the objects that they refer to in turn.
      *
-     * @param inOrder whether the encoding is appended to the journal next. It cannot become durable before earlier
-     *     records, so those of the same store are not awaited
+     * @param inOrder whether the encoded state is appended to the journal next. If so, this method does not wait for
+     *     records in the same store, since they become durable before any later record
      * @throws dev.reknit.runtime.store.StoreException if a journal cannot be written
      */
     public void save(boolean inOrder) {

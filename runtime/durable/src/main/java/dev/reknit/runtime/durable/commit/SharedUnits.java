@@ -20,9 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the atomic units of a store that have other participants. When the store is opened, it asks the deciders
- * for the outcome of the units that it has only prepared. Its own decisions stay in the journal for as long as others
- * may ask. Thread-safe.
+ * Manages the atomic units that a store shares with other participants. When the store is opened, this class asks the
+ * deciders for the outcome of each unit that the store has only prepared. The store's own decisions stay in the journal
+ * for as long as other participants may ask for them. Thread-safe.
  */
 public final class SharedUnits {
     private final String name;
@@ -30,7 +30,7 @@ public final class SharedUnits {
     private final UnitIndex index;
     private final LogIndex log;
 
-    /** Keeps the meters reachable, which the registry does not; null if nothing was in doubt. */
+    /** Keeps the meters reachable, because the metrics registry does not. Null if no unit was in doubt. */
     @SuppressWarnings("unused")
     private @Nullable RecoveredMeters meters;
 

@@ -23,9 +23,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one store in an atomic unit. As the only participant it writes one redo record. In a two-phase commit it
- * logs the changes, followed by a record that prepares or decides them. For the thread of the unit, which holds the
- * locks of the objects.
+ * Represents one store in an atomic unit. If the store is the only participant, it writes one redo record. In a
+ * two-phase commit it logs the changes, followed by a record that prepares or decides them. Used only by the unit's
+ * thread, which holds the locks of the objects.
  */
 final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;
@@ -38,7 +38,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     /** The position of that record. */
     private long position;
 
-    /** Whether the deciding transaction commits its records. */
+    /** Whether this store's records are committed as part of the deciding transaction. */
     private boolean isCarried;
 
     StoreParticipant(StoreContext store) {
@@ -146,8 +146,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     /**
-     * Rejects a part that the unit has put into two objects. If the other object had it before, that is checked when
-     * the part changes.
+     * Rejects a part that the unit has added to two objects. A part that the other object already contained before the
+     * unit is checked later, when the part changes.
      */
     private static void checkSharedParts(AtomicUnit unit, CallJournal journal) {
         Takeovers.forEach(journal.unsaved(), (part, other) -> {

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Examines the parts that the last encoding of a state has taken over from others. The caller holds its lock. */
+/**
+ * Examines the parts that, according to the last encoding, have moved into a state from the states of other durable
+ * objects. The caller holds the lock of the receiving object.
+ */
 public final class Takeovers {
     private Takeovers() {}
 

@@ -36,8 +36,8 @@ public final class TransactionUnit implements PendingUnit {
     /**
      * Begins a unit if this thread is in a transaction; otherwise returns null.
      *
-     * @param gate of the atomic method that is about to be called
-     * @param meters of that method
+     * @param gate the gate of the atomic method that is about to be called
+     * @param meters the meters of that method
      */
     public static @Nullable AtomicUnit begin(CheckpointGate gate, AtomicMeters meters) {
         OuterTransaction transaction = Deciders.of(Environment.current()).surrounding(gate.site());

@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds in the undo log the durable objects that an atomic unit has changed, and enlists their stores. It rejects a
- * change to a part of an object that the unit has not locked: others may have seen that change, or saved it without the
- * rest. Not thread-safe.
+ * Searches the undo log for the durable objects that an atomic unit has changed, and enlists their stores. Rejects a
+ * change to a part of an object that the unit has not locked, because other threads may have seen that change, or saved
+ * it without the unit's other changes. Not thread-safe.
  */
 public final class UnitChanges implements ChangedObjects {
     private final AtomicUnit unit;
@@ -112,8 +112,9 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * Returns whether an object can commit together with the other locked objects. An object of a shared store commits
-     * only with objects of the same kind, so a change that is merely suspected must not enlist it beside others.
+     * Returns whether an object can commit together with the other locked objects. An object of a shared store can
+     * commit only with other objects of that store, so a merely suspected change must not enlist it together with any
+     * other object.
      */
     private boolean canCommitWithOthers(CallJournal journal) {
         return !journal.object().store().isOfOneObject()
@@ -169,7 +170,9 @@ public final class UnitChanges implements ChangedObjects {
         }
     }
 
-    /** A removed object takes part in the commit, so that the journal names it. */
+    /**
+     * Adds the objects that the unit has removed. They take part in the commit so that the journal record names them.
+     */
     private void addRemoved() {
         for (CallJournal each : locked) {
             if (each.object().isRemovedInUnit()) {
@@ -244,7 +247,10 @@ public final class UnitChanges implements ChangedObjects {
         anyPart = true;
     }
 
-    /** Reports a change to the owner of the object. An untracked object may belong to any state that has met it. */
+    /**
+     * Reports a change to the owner of the object. An untracked object has no recorded owner, so the change is reported
+     * to every locked state that may contain it.
+     */
     private void report(Object object, Predicate<UnsavedState> mayHave, Consumer<UnsavedState> to) {
         anyPart |= !isDurable(object);
         Keeper keeper = Keeper.of(object);

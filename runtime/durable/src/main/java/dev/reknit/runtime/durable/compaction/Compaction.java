@@ -61,7 +61,7 @@ final class Compaction {
         this.access = access;
         this.before = index.leases().current();
         this.position = position;
-        this.entries = index.directory().all(); // Also waits for a tombstone that is being entered.
+        this.entries = index.directory().all(); // Also waits for a tombstone being appended.
     }
 
     /**
@@ -177,7 +177,10 @@ final class Compaction {
                 && files.stream().allMatch(each -> each.snapshot().bytes() < LogVolume.PACKED_BYTES);
     }
 
-    /** The order matters: an object that is loaded after the first check has no record up to the position. */
+    /**
+     * Returns whether an object is not loaded and has no record after the compaction's position. The order of the
+     * checks matters: an object that is loaded after the first check has no record up to the position.
+     */
     private boolean isPassive(Identity identity, @Nullable LoggedObject logged) {
         return !store.isLive(identity) && (logged == null || logged.last() <= position);
     }

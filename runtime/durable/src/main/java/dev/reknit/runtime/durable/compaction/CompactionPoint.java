@@ -9,9 +9,9 @@ import dev.reknit.runtime.journal.UnitRecord;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Chooses the position up to which a compaction replaces the log. For the thread that writes checkpoints. */
+/** Chooses the position up to which a compaction replaces the log. Used only by the checkpoint writer. */
 final class CompactionPoint {
-    /** Each attempt waits for the object's lock for a moment. */
+    /** The maximum number of attempts to find an object settled. Each attempt waits briefly for the object's lock. */
     private static final int ATTEMPTS = 10;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

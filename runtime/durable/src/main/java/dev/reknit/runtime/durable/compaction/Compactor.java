@@ -209,7 +209,10 @@ public final class Compactor implements StoreExtension {
         }
     }
 
-    /** Lets a running compaction finish, so that short-lived programs compact too, and starts no other. */
+    /**
+     * Waits for a running compaction to finish, so that short-lived programs also compact their stores, and prevents
+     * further compactions.
+     */
     @Override
     public void stopping() {
         stopped = true;
@@ -226,7 +229,7 @@ public final class Compactor implements StoreExtension {
         }
     }
 
-    /** Compacts the log, unless a running call prevents that. For the thread that writes checkpoints. */
+    /** Compacts the log, unless a running call prevents that. Must be called by the checkpoint writer. */
     public void compact() {
         compact(Compaction.MAX_FILE_OWNERS);
     }
@@ -300,7 +303,10 @@ public final class Compactor implements StoreExtension {
         }
     }
 
-    /** Rewrites the packs without any trace of some removed objects. For the thread that writes checkpoints. */
+    /**
+     * Rewrites the packs so that they contain no trace of the given removed objects. Must be called by the checkpoint
+     * writer.
+     */
     @Override
     public void erase(Set<Identity> identities) {
         cleanUp();

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Estimates the disk space that removed objects still take. Once that is half of the store, merging all packs costs no
- * more than it frees. An error of the estimate only moves the time of a compaction. Thread-safe.
+ * Estimates the disk space that removed objects still occupy. Once they occupy half of the store, merging all packs
+ * writes no more bytes than it frees. An inaccurate estimate only makes a compaction start earlier or later.
+ * Thread-safe.
  */
 final class RemovedBytes {
     private final StoreIndex index;
@@ -58,8 +59,8 @@ final class RemovedBytes {
     }
 
     /**
-     * Resets the estimate when a compaction starts. It stays reset if the compaction fails, so that not every removal
-     * triggers another attempt.
+     * Resets the estimate when a compaction starts. The estimate stays reset if the compaction fails; otherwise every
+     * removal would trigger another attempt.
      */
     void compacting(boolean mergesAll) {
         inJournal.set(0);

@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the runs of the application that ended without a clean shutdown. The count is read from the journal, and from
- * checkpoints where the journal was pruned. Thread-safe once the store is open.
+ * Counts the runs of the application that ended without a clean shutdown. The count is read from the journal, or from
+ * checkpoints if the journal has been pruned. Thread-safe once the store is open.
  */
 public final class FailureHistory implements RecordReader {
     /** Without any history, one failure a day is assumed. */

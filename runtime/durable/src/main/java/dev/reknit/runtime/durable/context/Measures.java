@@ -10,7 +10,10 @@ public final class Measures {
     private final StoreMeters meters;
     private final AtomicLong changes = new AtomicLong();
 
-    /** Further changes, counted without an atomic update by the holder of the lock. */
+    /**
+     * The number of changes that are completely in the journal. Only the holder of the lock writes this counter, so it
+     * needs no atomic increment.
+     */
     private final AtomicLong logged = new AtomicLong();
 
     private volatile long checkpoints;

@@ -42,7 +42,7 @@ public final class ObjectContext {
     private final StateTypes types;
     private final Measures measures;
     private final Runnable onClose;
-    /** The number of calls that have ended within running calls on other objects. */
+    /** The number of calls on this object that have ended, but are nested in still-running calls on other objects. */
     private final AtomicInteger unsettled = new AtomicInteger();
 
     private volatile WeakReference<Object> object;
@@ -241,7 +241,7 @@ public final class ObjectContext {
         journal.close("store " + store + " was closed");
     }
 
-    /** Closes the object and rejects all changes, also those of calls that are not journaled. */
+    /** Closes the object and rejects all changes, including changes by calls that are not journaled. */
     public void fenceAndClose(String why) {
         fence(why);
         close(why);
@@ -327,9 +327,7 @@ public final class ObjectContext {
     /** Returns the extension that is an instance of the given class, or null. */
     public <T> @Nullable T extension(Class<T> kind) {
         List<ObjectExtension> all = extensions;
-        for (int i = 0;
-                i < all.size();
-                i++) { // Every call uses this method, so an indexed loop avoids allocating an iterator.
+        for (int i = 0; i < all.size(); i++) { // Indexed loop: avoids an iterator per call.
             if (kind.isInstance(all.get(i))) {
                 return kind.cast(all.get(i));
             }

@@ -171,7 +171,10 @@ public final class StoreContext {
         reportOnce("late changes", StoreCode.CHANGE_AFTER_CLOSE, object, object.ending());
     }
 
-    /** Returns the durable classes whose states were written by reflection, each with the first class written to. */
+    /**
+     * Returns a map from each durable class whose state was written by reflection to the name of the first class that
+     * was written to.
+     */
     public Map<Class<?>, String> reflected() {
         return monitoring.reflected();
     }

@@ -34,8 +34,8 @@ public interface StoreExtension {
     default void pruning(long before) {}
 
     /**
-     * Called before the deletion of checkpoint files that may be the only files that account for the pruned part of the
-     * journal.
+     * Called before checkpoint files are deleted. Those files may be the only evidence that the missing start of the
+     * journal was pruned rather than lost.
      */
     default void removingFiles() {}
 

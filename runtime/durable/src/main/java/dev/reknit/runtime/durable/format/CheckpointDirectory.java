@@ -41,7 +41,7 @@ public final class CheckpointDirectory {
     /** The deletions that have not completed. */
     private final List<Deleted> unfinished = new ArrayList<>();
 
-    /** A position at or before the oldest entry; 0 if an entry is not in the journal. */
+    /** A journal position at or before the oldest entry; 0 if some entry is not in the journal. */
     private long from = Long.MAX_VALUE;
 
     /**
@@ -143,7 +143,10 @@ public final class CheckpointDirectory {
         unfinished.removeIf(each -> deleted.contains(each.identity()));
     }
 
-    /** Stores an entry. Data under the object's former names moves to it, unless such a name is entered again later. */
+    /**
+     * Stores an entry. Data stored under the object's former names is reassigned to the object, unless a former name
+     * later gets its own entry again.
+     */
     private void put(Identity identity, Entry entry) {
         if (!entry.isCalledAs(entries.put(identity, entry))) {
             for (String each : entry.formerNames()) {

@@ -74,7 +74,10 @@ public final class CheckpointIndex {
         return all.contains(newest) ? RecoveryRule.chain(all, newest) : null;
     }
 
-    /** Removes and returns the checkpoints of an object that are not needed if the given number is retained. */
+    /**
+     * Removes and returns the checkpoints of an object that are not needed to retain its newest {@code keep}
+     * checkpoints.
+     */
     public synchronized List<StoredCheckpoint> dropBeyond(Identity identity, int keep) {
         List<StoredCheckpoint> all = byObject.getOrDefault(identity, List.of());
         Set<Long> bases = new HashSet<>();

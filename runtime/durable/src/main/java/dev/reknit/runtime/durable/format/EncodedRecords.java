@@ -20,8 +20,8 @@ public final class EncodedRecords implements RecordSink {
     private final List<byte[]> records = new ArrayList<>();
 
     /**
-     * Holds the record in place of the lists, if there is only one, and it is a short record of objects. Null until
-     * this instance is reused.
+     * A reusable buffer, used instead of the lists if the only record is a short record of objects. Null until this
+     * instance is first reused.
      */
     private @Nullable List<byte[]> buffer;
 

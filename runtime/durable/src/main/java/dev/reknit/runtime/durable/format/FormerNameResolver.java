@@ -26,7 +26,7 @@ public final class FormerNameResolver {
     private final LogIndex index;
     private final CheckpointDirectory directory;
 
-    /** The former names from which the objects of this process continue. */
+    /** Maps each object of this process to the former names under which its data was found. */
     private final Map<Identity, List<String>> past = new HashMap<>();
 
     /** The inverse of {@link #past}. */

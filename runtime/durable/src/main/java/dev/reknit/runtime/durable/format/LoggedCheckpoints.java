@@ -11,9 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a state up to date from an object's redo records and checkpoints in the journal. A record applies if it is a
- * whole state, or has all changes since a position that the state has reached. Incomplete checkpoints, and those with
- * changes that were later rolled back, are skipped. Not thread-safe.
+ * Brings a state up to date from an object's redo records and checkpoints in the journal. A record is applied if it
+ * contains a whole state, or contains all changes since a position that the state has already reached. Incomplete
+ * checkpoints, and checkpoints with changes that were later rolled back, are skipped. Not thread-safe.
  */
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
@@ -55,7 +55,7 @@ public final class LoggedCheckpoints implements RecordReader {
         this.state = state;
     }
 
-    /** Reads the records from the last whole state on. */
+    /** Reads the records, starting at the last record that contains a whole state. */
     public void read(RecordSource records, Store store) {
         if (logged != null && logged.lastCheckpoint() > position) {
             if (store.failure() == null) {

@@ -16,8 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts one object: merges its redo records into an image by the rules of recovery, and carries the records that
- * cannot be merged. Loads no class of the application. For one use by one thread.
+ * Compacts one object: merges its redo records into an image by the rules of recovery, and copies (<i>carries</i>) the
+ * records that cannot be merged into the new entry. Loads no class of the application. An instance is used once, by one
+ * thread.
  */
 public final class ObjectCompaction {
     private static final long MAX_CARRIED_BYTES =
@@ -72,8 +73,9 @@ public final class ObjectCompaction {
     /**
      * Returns the object's new entry.
      *
-     * @param maxFileBytes the records after larger checkpoint files are carried, not merged with them
-     * @param copiesFile whether to make an image of a file that no record follows
+     * @param maxFileBytes the size limit for merging checkpoint files; the records that follow larger files are carried
+     *     over unmerged
+     * @param copiesFile whether to copy a checkpoint file into an image even if no record follows the file
      */
     public PackedObject run(long maxFileBytes, boolean copiesFile) {
         if (previous != null && previous.floor() == PackedObject.CONTINUES) {
@@ -110,7 +112,7 @@ public final class ObjectCompaction {
                 : entry(start, previous.file(), previous.image(), previous.mayHaveMessages());
     }
 
-    /** Returns null if no record can be merged. */
+    /** Merges the object's records into a new entry. Returns null if no record can be merged. */
     private @Nullable PackedObject merge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
         source.read(base, (type, bytes) -> {
             // Cluster calls can be skipped, because the first change after them is logged as a whole state.

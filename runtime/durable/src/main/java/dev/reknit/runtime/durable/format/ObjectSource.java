@@ -84,7 +84,7 @@ public final class ObjectSource implements RecordSource {
         return logged.isWhole() && (entry == null || entry.number() == logged.number());
     }
 
-    /** Reads some files to their ends, and returns whether they are intact. */
+    /** Reads the given checkpoint files completely, and returns whether they are intact. */
     public boolean isIntact(List<StoredCheckpoint> chain) {
         try {
             chain.forEach(each -> index.store().readSnapshot(each.snapshot(), (number, type, data) -> {}));

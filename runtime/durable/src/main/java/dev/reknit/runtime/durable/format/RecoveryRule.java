@@ -78,9 +78,10 @@ public final class RecoveryRule {
     /**
      * Chooses the base of an object.
      *
-     * @param newestFirst its checkpoint files
-     * @param isValid whether a file belongs to the wanted moment, and has no change that was rolled back
-     * @param isReadable tries a chain of files; it is not called again once it has returned true
+     * @param newestFirst the object's checkpoint files
+     * @param isValid tests whether a file belongs to the requested point in time, and contains no change that was
+     *     rolled back
+     * @param isReadable tries to read a chain of files; it is not called again once it has returned true
      */
     public static Base base(
             List<StoredCheckpoint> newestFirst,

@@ -154,7 +154,7 @@ public final class StoreIndex {
         }
     }
 
-    /** Returns whether a tombstone in the log hides an object's entry in some packs. */
+    /** Returns whether a tombstone in the log hides an object's entry in the given packs. */
     public boolean isRemoved(Identity identity, Packs packs) {
         return log.removed().getOrDefault(identity.inLog(), 0L) > packs.position();
     }

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backed-up files of a store, from the last backup before a moment on.
+ * The backed-up files of a store, starting with the last backup before a given moment.
  *
  * @param view a read-only store over those files
  */
@@ -84,16 +84,16 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
     }
 
     /**
-     * Returns whether a store continues these files. One that was restored or recreated has other records at the same
-     * positions.
+     * Returns whether a store's journal is a continuation of these files. A store that was restored or recreated is
+     * not: it has different records at the same positions.
      */
     private boolean leadsTo(Store store) {
         long from = Math.max(store.first(), view.first());
         if (store.durable() < view.durable() || from > view.durable()) {
             return store.durable() >= view.durable();
         }
-        // Compare only the records that the store has, since it may have erased some. Restores rewrite its records
-        // about checkpoints.
+        // Compare only the records that the store still has, since it may have erased some. Skip the records about
+        // checkpoints, since restores rewrite them.
         BitSet compared = new BitSet();
         CRC32C there = new CRC32C();
         CRC32C here = new CRC32C();

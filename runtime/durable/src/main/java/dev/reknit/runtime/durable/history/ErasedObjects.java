@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * on a store that is not open.
  */
 public final class ErasedObjects {
-    /** The positions of the tombstones. */
+    /** The positions of the tombstones, keyed by the numbers of the erased objects. */
     private final Map<Long, Long> numbers = new HashMap<>();
 
     private final Map<Identity, Long> identities = new HashMap<>();

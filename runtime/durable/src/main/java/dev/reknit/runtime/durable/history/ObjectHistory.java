@@ -36,7 +36,10 @@ public final class ObjectHistory {
     private final NavigableSet<Long> ends = new TreeSet<>();
     private final NavigableMap<Long, StoredCheckpoint> files = new TreeMap<>();
 
-    /** Keyed by position; a checkpoint by the position of its last record. */
+    /**
+     * The logged states, keyed by position. The key of a checkpoint with several records is the position of its last
+     * record.
+     */
     private final NavigableMap<Long, Logged> logged = new TreeMap<>();
 
     private final NavigableMap<Long, CheckpointDirectory.Entry> entries = new TreeMap<>();
@@ -134,7 +137,7 @@ public final class ObjectHistory {
         logged.put(checkpoint.last(), checkpoint);
     }
 
-    /** Adds a checkpoint from a pack, which carries only committed ones. */
+    /** Adds a checkpoint that was carried in a pack. Packs carry only committed checkpoints. */
     void addCarried(Logged checkpoint) {
         long last = checkpoint.last();
         logged.putIfAbsent(

@@ -51,12 +51,10 @@ public final class ObjectImport {
     private final @Nullable KeyProvider keys;
     private final Moment moment;
 
-    /**
-     * The position at which the journal ended before an interrupted import began. The next field holds the task of that
-     * import.
-     */
+    /** The position at which the journal ended before an interrupted import began. */
     private final long begunAt;
 
+    /** The task of the interrupted import; null if there is none. */
     private final @Nullable String begun;
 
     public ObjectImport(UnfinishedRestore folder, @Nullable KeyProvider keys, Moment moment) throws IOException {
@@ -192,7 +190,9 @@ public final class ObjectImport {
         });
     }
 
-    /** Writes the checkpoint to a file and to the journal, as a store does whose journal is backed up. */
+    /**
+     * Writes the checkpoint both to a file and to the journal, in the same way as a store whose journal is backed up.
+     */
     private static void checkpoint(Store store, Journal journal, CheckpointHeader header, PastState state) {
         List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
         List<byte[]> records = new ArrayList<>(List.of(CheckpointStamp.now(true).behind(header)));

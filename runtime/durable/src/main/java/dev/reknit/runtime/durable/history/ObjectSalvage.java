@@ -110,7 +110,7 @@ public final class ObjectSalvage {
                 : recipe.object().beginning(recipe.last());
         for (int i = 0; i < recipe.logged().size(); i++) {
             ObjectHistory.Logged each = recipe.logged().get(i);
-            // Recovery skips a checkpoint without its base, unless that is a commit.
+            // Recovery skips a logged state whose base is missing, unless the logged state is a commit.
             boolean isCommit = each.first() == each.last() || each.counts() != each.last();
             boolean isGap = RecoveryRule.Step.of(each.base(), reached) == RecoveryRule.Step.GAP;
             boolean missesRecords =

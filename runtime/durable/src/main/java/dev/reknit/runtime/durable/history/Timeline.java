@@ -75,7 +75,7 @@ public final class Timeline {
 
     private long last;
 
-    /** The position of the first record that has a time. */
+    /** The position of the first record that has a timestamp. */
     private long firstTimed = Long.MAX_VALUE;
 
     /**
@@ -103,7 +103,7 @@ public final class Timeline {
         this.packs = new BasePacks(stores.get(0), finder);
         this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
         packs.names().forEach((number, identity) -> object(identity, number));
-        // Calls are ordered by when they returned, but carry the time when they began.
+        // Calls are logged in the order in which they returned, but their timestamps show when they began.
         read(0, record -> {
             long position = record.position();
             if (given.isEmpty() || position <= from) {

@@ -41,7 +41,10 @@ public final class Activation {
         return CURRENT.get() != null;
     }
 
-    /** Returns whether the object that this thread constructs is one that every process of a shared store may copy. */
+    /**
+     * Returns whether this thread is constructing the given object as a movable object, of which every process of a
+     * shared store may hold a copy.
+     */
     public static boolean isMovable(Identity identity) {
         Activation current = of(identity);
         return current != null && current.movable;

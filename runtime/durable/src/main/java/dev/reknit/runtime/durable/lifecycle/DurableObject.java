@@ -67,9 +67,10 @@ public final class DurableObject {
     }
 
     /**
-     * Starts listening to the calls on the object. The caller holds its lock, or has not published it yet.
+     * Starts listening to the calls on the object. The caller either holds the object's lock or has not published the
+     * object yet.
      *
-     * @param names the names that its state was stored under before
+     * @param names the former names under which the object's state was stored
      */
     public void listen(List<String> names) {
         context.lock().listener(new CallListener(this));
@@ -151,7 +152,8 @@ public final class DurableObject {
     }
 
     /**
-     * Closes an object whose removal a transaction has committed. It keeps its identity until the tombstone follows.
+     * Closes an object whose removal a transaction has committed. The object keeps its identity until its tombstone has
+     * been appended.
      */
     void removedByUnit() {
         delete();

@@ -51,8 +51,8 @@ public final class DurableStore {
     private static final int MAX_FINAL_ROUNDS = 3;
 
     /**
-     * Pruning visits every indexed object, so the journal is pruned only after one checkpoint has been written for each
-     * group of this many objects.
+     * Limits how often the journal is pruned, since pruning visits every indexed object. With n indexed objects, the
+     * journal is pruned once per n / OBJECTS_PER_CHECKPOINT checkpoints.
      */
     private static final int OBJECTS_PER_CHECKPOINT = 64;
 
@@ -214,7 +214,10 @@ public final class DurableStore {
         }
     }
 
-    /** Checkpoints the objects that have changed, and waits for that; returns how many objects were ready. */
+    /**
+     * Checkpoints the objects that have changed, and waits until the checkpoints are written. Returns the number of
+     * objects that were ready.
+     */
     public static int checkpointAll(List<DurableObject> durables) {
         List<CompletableFuture<@Nullable Void>> requested = new ArrayList<>();
         for (DurableObject each : durables) {
@@ -408,7 +411,7 @@ public final class DurableStore {
 
     /** Prunes the journal that checkpoint files have replaced. Called by the checkpoint writer. */
     void pruneJournal() {
-        // Once a store has packs, they replace all of its pruned log.
+        // In a store with packs, only the log that the packs replace may be pruned.
         if (!contents.leases().current().all().isEmpty()
                 || ++unprunedCheckpoints * OBJECTS_PER_CHECKPOINT < index.size() + checkpointIndex.objects()) {
             return;

@@ -60,7 +60,10 @@ final class LoggedLifetimes implements RecordReader {
         }
     }
 
-    /** Starts writing. Only the system environment gets a timer, since a test would report it as a leak. */
+    /**
+     * Starts writing the totals. Only the system environment gets a timer, since a test would report the timer as a
+     * leak.
+     */
     void begin() {
         keeps = true;
         if (environment == Environment.system()) {

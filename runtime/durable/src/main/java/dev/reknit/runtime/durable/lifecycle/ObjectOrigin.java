@@ -79,8 +79,8 @@ public final class ObjectOrigin {
     }
 
     /**
-     * Closes the object in favour of a newer one with the same identity, provided that no state is lost. Returns
-     * whether the object was closed.
+     * Closes this object in favour of a newer object with the same identity, provided that no state is lost. Returns
+     * whether this object was closed.
      */
     public boolean givesWay(DurableObject to) {
         // Does not wait for the lock, whose holder may be waiting for the store.
@@ -101,8 +101,8 @@ public final class ObjectOrigin {
     }
 
     /**
-     * Redirects references from the provisional object that this object has replaced to this object, and joins the
-     * thread's transaction.
+     * Completes the construction of an object by the application. Redirects the references to the replaced provisional
+     * object to this object, and joins the thread's transaction, if any.
      */
     public void constructedByApplication(Object self) {
         List.copyOf(referring).forEach(ObjectOrigin::renew);

@@ -110,7 +110,10 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    /** A replay creates objects without decoding them, so their classes are checked afterwards. */
+    /**
+     * Loads the checkpoint and replays the journal. A replay creates objects without decoding them, so their classes
+     * are checked afterwards.
+     */
     private ReplayResult loadAndReplay() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);

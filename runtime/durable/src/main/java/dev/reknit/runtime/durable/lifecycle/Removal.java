@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Removes an object by a tombstone in the log. Unlike a {@link Deletion}, it leaves the bytes to compaction. */
+/**
+ * Removes an object by appending a tombstone to the log. Unlike a {@link Deletion}, it does not erase the object's
+ * data, which stays on disk until compaction drops it.
+ */
 final class Removal {
     private final DurableStore store;
 

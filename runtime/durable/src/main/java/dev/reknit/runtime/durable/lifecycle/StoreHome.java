@@ -47,7 +47,7 @@ public abstract class StoreHome implements ObjectHome {
         durable.origin().obtainedByKey();
         try {
             if (context.state() == ObjectState.WAITING) {
-                // Waits if another thread is already recovering it.
+                // Blocks if another thread is already recovering the object.
                 durable.recover(Objects.requireNonNull(context.object()));
             }
         } finally {

@@ -34,7 +34,8 @@ public final class OutboxFields {
     }
 
     /**
-     * Finds the outboxes of a class, and returns its journaled methods with those that record deliveries.
+     * Finds the outboxes of a class, and returns its journaled methods together with the built-in methods that record
+     * deliveries.
      *
      * @throws IllegalStateException if a field is not allowed
      */

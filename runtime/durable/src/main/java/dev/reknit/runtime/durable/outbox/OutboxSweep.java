@@ -44,10 +44,10 @@ public final class OutboxSweep {
     private final List<ObjectContext> delivering = new ArrayList<>();
     private @Nullable String after;
 
-    /** The keys that failed to load in this pass, up to a page. */
+    /** The keys of the objects that failed to load in this pass; at most one page of keys. */
     private final List<String> failed = new ArrayList<>();
 
-    /** The keys for the next pass; empty if it searches the store. */
+    /** The keys to retry in the next pass; empty if the next pass searches the store instead. */
     private List<String> retries = List.of();
 
     /** Guarded by this. */

@@ -13,9 +13,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the messages of one outbox of a shared object. The database has the schedule, so any process
- * may deliver, and loading or calling the object neither starts nor delays an attempt. The handler runs under a claim,
- * without any lock. If the claim is lost meanwhile, the attempt is not recorded. Thread-safe.
+ * Delivers the messages of one outbox of a shared object. The delivery schedule is kept in the database, so any process
+ * may deliver, and loading or calling the object neither starts nor delays an attempt. The handler runs without any
+ * lock, while this process holds a claim on the message. If the claim is lost meanwhile, the attempt is not recorded.
+ * Thread-safe.
  */
 public final class SharedDelivery<T> {
     /** Bounds the threads that the search for due messages starts. */
@@ -33,7 +34,7 @@ public final class SharedDelivery<T> {
     /** Whether to scan for messages again. Guarded by this instance, as are the next three fields. */
     private boolean due;
 
-    /** Whether the store has listed the object, which it may have done in error. */
+    /** Whether the store has listed the object as having a due message. The listing may be wrong. */
     private boolean isListed;
 
     private int awaitedFailures = -1;
@@ -76,7 +77,7 @@ public final class SharedDelivery<T> {
         due = true;
         if (worker == null) {
             Thread created = Daemons.create("reknit-outbox " + name + "." + field, this::run);
-            // The handler is application code.
+            // Use the application's class loader, because the handler is application code.
             created.setContextClassLoader(owner.object().getClass().getClassLoader());
             created.start();
             worker = created;

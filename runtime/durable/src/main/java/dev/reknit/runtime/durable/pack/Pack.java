@@ -20,7 +20,7 @@ public final class Pack {
 
     static final int BLOCK = 17;
 
-    /** The beginning of a block or index that is too long for one record. */
+    /** The type of a record that holds a leading part of a block or index that is too long for one record. */
     static final int PART = 18;
 
     static final int END = 19;

@@ -73,7 +73,7 @@ final class PackBytes {
         return buffer.position();
     }
 
-    /** Returns the contents, which are valid until the next write, and starts over. */
+    /** Returns the contents, and empties this buffer. The returned contents are valid until the next write. */
     ByteBuffer take() {
         ByteBuffer contents = buffer.slice(0, size());
         buffer.clear();

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the entries of several packs in the order of their identities; the newest pack wins. Not thread-safe. */
+/**
+ * Reads the entries of several packs in the order of their identities. If several packs have an entry for an identity,
+ * the newest pack takes precedence. Not thread-safe.
+ */
 public final class PackCursor {
     private final List<Position> positions = new ArrayList<>();
     private final @Nullable Consumer<String> skipped;

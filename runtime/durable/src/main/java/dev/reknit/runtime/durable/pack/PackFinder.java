@@ -121,7 +121,8 @@ public final class PackFinder {
 
     /** Returns the number of the pack that the log announces, if that pack is needed and was not found; otherwise 0. */
     public long missingNewest() {
-        // A store that was restored to a moment lacks the later packs, but has the log that they replaced.
+        // A store that was restored to a point in time lacks the later packs, but still has the log that those packs
+        // replaced.
         return announcedPosition > packs.position() && store.first() > packs.position() + 1 ? announcedNumber : 0;
     }
 

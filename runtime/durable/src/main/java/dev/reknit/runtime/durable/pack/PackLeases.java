@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 public final class PackLeases {
     private Lease current = new Lease(Packs.NONE);
 
-    /** The readers of packs that are not current any more. */
+    /** The number of readers that still hold leases on packs that have been replaced. */
     private int outdated;
 
     /** A lease of a set of packs. Each reader that has acquired the lease closes it once. */

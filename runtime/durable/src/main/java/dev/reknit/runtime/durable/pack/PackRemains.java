@@ -105,7 +105,7 @@ public final class PackRemains {
         addGap(last, null);
     }
 
-    /** Returns the last identity of a block. */
+    /** Counts the entries of a block, and returns the identity of its last entry. */
     private Identity count(PackBlock block, @Nullable Identity previous, boolean endsGap) {
         Identity last = Objects.requireNonNull(block.next()).identity();
         if (endsGap) {

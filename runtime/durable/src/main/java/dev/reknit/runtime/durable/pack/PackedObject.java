@@ -13,18 +13,18 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that compaction has kept of the log records of one object. Its state is the image or a checkpoint file, followed
- * by the carried records, followed by the log after the packs.
+ * Everything that compaction has kept of the log records of one object. The object's state consists of the image or a
+ * checkpoint file, followed by the carried records, followed by the log after the packs.
  *
- * @param number of the object in the log
- * @param floor the records up to this position are discarded, so no older checkpoint file can be brought up to date
- * @param file the checkpoint files up to this number are superseded by the image, or void
- * @param last the position of its last compacted record
- * @param millis the time of its last compacted change, in ms since 1970-01-01T00:00Z
- * @param lastUnit the position of the last atomic call that it shared with another object or store; 0 for none
- * @param image the state as of {@code floor}; null if a file or the constructor provides it
- * @param records those that could not be merged, such as commands. They include no undecided atomic call
- * @param mayHaveMessages false if it is known to have no outbox with a pending message
+ * @param number the object's number in the log
+ * @param floor the position up to which records were discarded; an older checkpoint file cannot be brought up to date
+ * @param file the number up to which checkpoint files are superseded by the image, or are invalid
+ * @param last the position of the object's last compacted record
+ * @param millis the time of the object's last compacted change, in ms since 1970-01-01T00:00Z
+ * @param lastUnit the position of the last atomic call that the object shared with another object or store; 0 for none
+ * @param image the state as of {@code floor}; null if a file or the constructor provides the state
+ * @param records the records that could not be merged, such as commands. They include no undecided atomic call
+ * @param mayHaveMessages false if the object is known to have no outbox with a pending message
  */
 public record PackedObject(
         Identity identity,

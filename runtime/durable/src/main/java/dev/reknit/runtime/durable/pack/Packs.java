@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packs that together replace the log of a store up to a position. The newest one names the others, so writing it
- * switches from one set to the next atomically. Immutable.
+ * The packs that together replace the log of a store up to a position. The newest pack lists the others, so writing
+ * that pack atomically switches the store to a new set of packs. Immutable.
  *
- * @param all newest first
+ * @param all the packs, newest first
  * @param tombstones a {@linkplain TombstoneCopy second copy} of their tombstones, which only a repair reads; or null
  */
 public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones) {

@@ -23,9 +23,10 @@ public final class TombstoneCopy {
     private TombstoneCopy() {}
 
     /**
-     * Returns the packs with a durable copy of their tombstones, unless none hides an older entry.
+     * Writes a durable copy of the packs' tombstones, and returns the packs together with that copy. Writes no copy if
+     * no tombstone hides an older entry.
      *
-     * @param previous the copy for the packs before the newest one was written, or null
+     * @param previous the tombstone copy from before the newest pack was written, or null
      */
     public static Packs add(
             Store store, DirectAccess access, Packs packs, @Nullable Snapshot previous, Map<Long, Identity> names) {

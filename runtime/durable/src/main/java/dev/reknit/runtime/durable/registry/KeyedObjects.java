@@ -152,7 +152,7 @@ public final class KeyedObjects {
                 return KeyConstructors.parse(keyType, key.toString());
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException unparsable) {
-            // Rejected below.
+            // Fall through to the exception below.
         }
         throw new IllegalArgumentException("The @Key of " + type.type().getName() + " is a " + keyType.getSimpleName()
                 + ", but the " + key.getClass().getSimpleName() + " " + key

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class ObjectCache {
     private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);
     private static final long EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** Estimates of the heap for the bookkeeping of an object, and for each byte of its encoded state. */
+    /** The estimated heap space for the bookkeeping of one object. */
     private static final int OBJECT_BYTES = 8 << 10;
 
+    /** The estimated heap space for each byte of an object's encoded state. */
     private static final int HEAP_PER_ENCODED_BYTE = 8;
-    /** The {@link PinnedObjects} get a quarter of the configured size. */
+    /** The divisor for the part of the configured size that is reserved for {@link PinnedObjects}: a quarter. */
     private static final int PINNED_SHARE = 4;
 
     private final Cache<Entry, Entry> entries;

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * unsaved changes also counts with the growth that recently saved objects have had. Thread-safe.
  */
 final class PinnedObjects {
-    /** At this interval, an object with unsaved changes is saved at once, to notice when the changes become larger. */
+    /**
+     * The interval at which an object with unsaved changes is saved immediately as a sample, to detect when changes
+     * become larger.
+     */
     private static final int SAMPLE_INTERVAL = 4;
     /** The heap space for an entry of the queue. */
     private static final int MIN_BYTES = 256;

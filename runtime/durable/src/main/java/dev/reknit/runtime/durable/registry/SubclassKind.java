@@ -8,7 +8,8 @@ public enum SubclassKind {
     /** The subclass, or a class between the two, is itself woven as durable, and has its own gate. */
     DURABLE_BY_ITSELF,
     /**
-     * A container generated the subclass, and its instance may hold the state: an intercepted bean, a configuration.
+     * A container generated the subclass, and its instance may hold the state itself, as an intercepted bean or a
+     * configuration class does.
      */
     MADE,
     /** A container generated the subclass as a proxy that delegates to another object. */

@@ -123,7 +123,10 @@ public final class Replica {
         return replayed[0];
     }
 
-    /** Retries, because a checkpoint that completes meanwhile may delete the files being read. */
+    /**
+     * Replays the stored calls on this replica. Retries after a failure, because a checkpoint that completes meanwhile
+     * may delete the files being read.
+     */
     private long replay(StateImage birth) {
         for (int reading = 1; ; reading++) {
             try {

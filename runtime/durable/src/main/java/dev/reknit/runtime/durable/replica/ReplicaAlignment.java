@@ -39,9 +39,9 @@ final class ReplicaAlignment {
     }
 
     /**
-     * Resynchronizes the hot standbys that are behind, if a copy is due.
+     * Resynchronizes the hot standbys that are behind, if it is time to copy the state again.
      *
-     * @param ejectedToo whether to include the ejected ones
+     * @param ejectedToo whether to include the standbys that the pool has ejected
      * @return the standbys that can execute the call
      */
     List<Replica> lineUp(ReplicaPool.Round round, boolean ejectedToo) {
@@ -62,7 +62,10 @@ final class ReplicaAlignment {
         return wanted;
     }
 
-    /** Copies the primary's state. If the voters' states differ, none is trusted, and the store is used. */
+    /**
+     * Copies the primary's state to a standby that is behind. If the states of the voting replicas differ, none is
+     * trusted, and the standby loads the state from the store.
+     */
     private void align(Replica behind) {
         Environment environment = replicas.environment();
         long began = environment.clock().nanoTime();

@@ -173,7 +173,10 @@ final class ReplicaCall {
 
     // ---- failover
 
-    /** Ends the attempt of the primary, and tries the standbys in its place if it has failed. */
+    /**
+     * Ends the primary's attempt. If the attempt has failed, tries the call on the standbys, each in turn acting as the
+     * primary.
+     */
     private Attempt failOver(Attempt first) throws Throwable {
         first.end();
         if (!first.isFault()) {

@@ -19,7 +19,10 @@ import java.util.List;
  *     cannot read labels, but there are none until a fingerprint has been taken
  */
 public record ReplicaImage(long hash, long root, EncodedRecords records, FieldNotes notes, byte[] labels) {
-    /** Record types, beside those of {@link RecordSink}. */
+    /**
+     * The type of the record with the field notes. It and the next type supplement the record types of
+     * {@link RecordSink}.
+     */
     private static final int NOTES = 6;
 
     private static final int LABELS = 7;

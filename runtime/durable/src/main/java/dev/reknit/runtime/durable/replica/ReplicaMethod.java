@@ -15,11 +15,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * A method of a class with replicas.
  *
- * @param body its code, without policies
+ * @param body the method's code, without policies
  * @param attempts opens the scope of one replica's attempt
- * @param restoring the failures that roll a call back
- * @param isOfObject whether it is {@code equals}, {@code hashCode} or {@code toString}, which only the primary answers
- * @param told whether it was reported that standbys cannot repeat its calls
+ * @param restoring matches the failures that roll a call back
+ * @param isOfObject whether the method is {@code equals}, {@code hashCode} or {@code toString}, which only the primary
+ *     executes
+ * @param told whether it has been reported that standbys cannot repeat the method's calls
  */
 public record ReplicaMethod(
         GuardedMethod guarded,

@@ -61,7 +61,10 @@ public final class ReplicaSet implements ObjectExtension {
     private final InstanceLock lock;
     private volatile Replica primary;
 
-    /** The state that the constructor left. Null, like the copier, until the replicas have their places. */
+    /**
+     * The initial state, as the constructor left it. This field and the copier are null until the replicas have been
+     * assigned their places.
+     */
     private @Nullable StateImage birth;
 
     private @Nullable ValueCopier copier;
@@ -86,9 +89,9 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     /**
-     * Gives the replicas their places, and copies the initial state of the first to the others.
+     * Assigns each replica its place, and copies the initial state of the first replica to the others.
      *
-     * @throws IllegalStateException if they share a mutable object
+     * @throws IllegalStateException if the replicas share a mutable object
      */
     public void begin(DurableObject durable) {
         ((Tracked) front).reknit$lock(lock);

@@ -53,7 +53,9 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
         return replica.save();
     }
 
-    /** Returns whether the table of parts describes a state of the trial. */
+    /**
+     * Returns whether the state was saved during this trial, so that the table of parts describes a tentative state.
+     */
     boolean hasSaved() {
         return saved;
     }

@@ -80,7 +80,7 @@ public final class ReplicatedHome implements ObjectHome {
         return activation == null;
     }
 
-    /** Gives an object the state that it has in the local store which the cluster replaces, if there is one. */
+    /** Loads an object's state from the local store that was used before the cluster, if that store has a state. */
     private void recoverFrom(Store before, NewObject object) {
         DurableClass type = object.type();
         DurableStore local =

@@ -223,7 +223,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     /**
-     * Rejects a nested call: the log may first need to apply a call to the other object, whose lock this thread holds.
+     * Rejects a call that is nested in a call on another replicated object. The log may first need to apply a call to
+     * that other object, whose lock this thread holds, which would deadlock.
      */
     private void refuseWithinAnother(String method) {
         UndoLog log = UndoLog.current();

@@ -47,7 +47,7 @@ public final class LiveRestore {
     private final Moment moment;
     private final Map<Identity, Alive> known = new LinkedHashMap<>();
 
-    /** Keeps an object from being collected. */
+    /** Holds strong references to an object, so that it is not garbage collected during the restore. */
     private record Alive(DurableObject durable, Object front) {}
 
     public LiveRestore(DurableObject first, Moment moment) {

@@ -21,12 +21,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a {@link SharedObject} in memory, and the image that it was recovered from. A reload keeps the Java
+ * The in-memory state of a {@link SharedObject}, and the image that it was recovered from. A reload keeps the Java
  * object, and recovers it under a new {@link DurableObject}.
  *
- * <p>{@code Checkpoints.get} returns a cached object without asking the database. So if a reload finds that the object
- * was removed, and the object has been requested since it was last seen in the database, it starts again from its
- * factory. Otherwise the removed object is closed permanently.
+ * <p>{@code Checkpoints.get} returns a cached object without querying the database, so a reload may find that the
+ * object was removed. If the object has been requested since it was last seen in the database, it then starts again
+ * with a new state from its factory. Otherwise it is closed permanently.
  *
  * <p>Any thread may read this copy. Changes need the object's lock.
  */

@@ -8,9 +8,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps the getters of one object from running during its reloads, when its collections are empty. Unlike a read lock,
- * a pin is suspended while its thread waits for a shared object, whose reload may be waiting for that pin. The getter
- * then sees a change, as it would after a concurrent call. Thread-safe.
+ * Prevents the getters of one object from running during a reload, when the object's collections are empty. A getter
+ * holds a <i>pin</i> while it runs. Unlike a read lock, a pin is suspended while its thread waits for a shared object,
+ * because a reload may be waiting for that pin. The getter may then see the state change, as it would after a
+ * concurrent call. Thread-safe.
  */
 final class Pins {
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -19,7 +20,7 @@ final class Pins {
 
     private final AtomicInteger count = new AtomicInteger();
 
-    /** Written by the holder of the object's lock. */
+    /** Whether a reload is running or waiting for getters. Written by the holder of the object's lock. */
     private volatile boolean reloading;
 
     private static final class OfThread {

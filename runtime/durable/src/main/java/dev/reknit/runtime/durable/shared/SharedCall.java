@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared objects of one outermost call, with a transaction for each of their stores. An object keeps its row lock
- * and its Java lock until the call is complete, because a call around it may still roll it back. For one thread.
+ * The shared objects of one outermost call, with a transaction for each of their stores. Each object keeps its row lock
+ * and its Java lock until the outermost call is complete, because an enclosing call may still roll back the object's
+ * changes. Used by one thread.
  */
 final class SharedCall implements Residence.Completion {
     /** The number of calls that this thread has open. A factory or a save of a referenced object adds one. */
@@ -85,7 +86,7 @@ final class SharedCall implements Residence.Completion {
         private final Transaction transaction;
         private final List<Locked> objects = new ArrayList<>(2);
 
-        /** Whether the transaction was asked to write the images. */
+        /** Whether the transaction has been asked to write or commit the images. */
         private boolean isSent;
 
         /**

@@ -64,7 +64,7 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     private static final Executor RELEASES = IoThread.pool("reknit-releases", THREADS / 2);
 
-    /** The object that this thread constructs only for its initial state. */
+    /** The identity of the object that this thread is constructing only to obtain its initial state. */
     private static final ThreadLocal<@Nullable Identity> DETACHED = new ThreadLocal<>();
 
     private final OtherStores others;
@@ -293,7 +293,9 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
-    /** Returns whether a new object may claim its identity, as far as the copies are concerned. */
+    /**
+     * Returns whether a new object may claim its identity, considering only this process's copies of shared objects.
+     */
     private boolean admits(DurableObject durable) {
         SharedObject other = copy(durable.identity());
         if (other == null) {
@@ -370,7 +372,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         identities.forEach(this::delete);
     }
 
-    /** Closes the object here, waits for the calls of other processes, and deletes its rows. */
+    /** Closes the object in this process, waits for the calls of other processes, and deletes the object's rows. */
     private void delete(Identity identity) {
         do {
             SharedObject shared = copy(identity);

@@ -255,9 +255,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     /**
-     * Reads the version, and reloads if necessary. The caller checks the result once no reload can interfere.
+     * Reads the object's version, and reloads the object if necessary. The caller compares the returned version with
+     * the copy again once no reload can interfere.
      *
-     * @return null if the object has ended
+     * @return null if the object was closed permanently, or its first recovery has failed
      */
     private @Nullable Version refresh() {
         if (copy.hasEnded()) {
@@ -278,7 +279,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     /**
      * Reloads the object, unless its image is replaced while this thread waits for the lock. A call that holds the lock
-     * reloads by itself, and may be waiting for this thread afterwards.
+     * reloads the object itself, and may then wait for this thread, so waiting only for the lock could deadlock.
      */
     private void reloadUnlessReplaced(Image known, Version version, long requests) {
         if (!Pins.await(() -> copy.image() != known || lock.tryLock(), store.timeoutNanos())) {

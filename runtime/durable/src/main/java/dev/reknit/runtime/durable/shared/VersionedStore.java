@@ -33,7 +33,10 @@ public interface VersionedStore extends SharedStore {
      */
     Version read(Subject object, @Nullable Image known, @Nullable Transaction running);
 
-    /** Creates a transaction, which connects at its first lock. It joins the database transaction of a unit. */
+    /**
+     * Creates a transaction, which opens its connection when it first locks a row. If the given unit has a database
+     * transaction, the new transaction joins it.
+     */
     Transaction begin(@Nullable AtomicUnit unit);
 
     /** Returns how long a call that is not atomic waits for an object. */
@@ -61,7 +64,10 @@ public interface VersionedStore extends SharedStore {
         /** Returns whether an image has this state, or one that was committed after the statement began. */
         boolean isIn(Image image);
 
-        /** Returns whether {@link #open} and a recovery need no further statement, or the row is locked. */
+        /**
+         * Returns whether this version can be read safely: either {@link #open} and a recovery need no further SQL
+         * statement, or the row is locked.
+         */
         boolean isReadable();
 
         /** Opens the files of this state. */
@@ -81,7 +87,7 @@ public interface VersionedStore extends SharedStore {
         /** Returns a number that rises with each write. */
         long writes();
 
-        /** Marks this store as matching no version, because it has writes that may never be committed. */
+        /** Marks this image as matching no version, because it has writes that may never be committed. */
         void discard();
 
         boolean isDiscarded();
