@@ -143,9 +143,9 @@ final class FallbackPolicy implements Policy {
             run.publish(new FallbackUsed(run.method().site(), answer.name(), failure));
         }
         run.fallback();
+        // The arguments are rewound for the fallback. If rewinding fails, a fallback that reads the argument fails too.
         String unread = run
-                .rewind(); // The arguments are rewound for the fallback. If rewinding fails, a fallback that reads the
-                           // argument fails too.
+                .rewind();
         run.succeed(answer.give(run, failure));
         return Layer.AWAIT;
     }
