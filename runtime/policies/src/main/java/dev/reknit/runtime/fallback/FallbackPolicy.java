@@ -144,8 +144,7 @@ final class FallbackPolicy implements Policy {
         }
         run.fallback();
         // The arguments are rewound for the fallback. If rewinding fails, a fallback that reads the argument fails too.
-        String unread = run
-                .rewind();
+        String unread = run.rewind();
         run.succeed(answer.give(run, failure));
         return Layer.AWAIT;
     }
