@@ -309,6 +309,38 @@ public abstract class Keeper {
         }
     }
 
+    /** Returns the claim on a shared object of a keeper on whose state this thread has a call; 0 if there is none. */
+    static long callersClaim(Marked object) {
+        if (isShared(object)) {
+            synchronized (lock(object)) {
+                for (Keeper each : all(object)) {
+                    long claim =
+                            each.keeps(object) ? bound(object, object.reknit$mark()) : Sharers.claim(object, each.id);
+                    if (each.numberIn(claim) != 0 && UndoLog.ofThread().isIn(each)) {
+                        return claim;
+                    }
+                }
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Makes the keeper of a claim the owner of an object, or else one of its sharers. {@link #restore} alone can lose
+     * that claim: another keeper may release or claim the object on another thread while its mark is being overwritten.
+     */
+    static void restoreClaim(Marked object, long claim) {
+        synchronized (lock(object)) {
+            if (!isNumbered(object, object.reknit$mark())) {
+                boolean isShared = Sharers.remove(object, keeper(claim));
+                object.reknit$mark(WATCHED | ASKED | (isShared ? SHARED : 0) | bound(object, claim));
+            } else if (owner(object) != keeper(claim)) {
+                Sharers.add(object, keeper(claim), claim);
+                object.reknit$mark(object.reknit$mark() | SHARED);
+            }
+        }
+    }
+
     private static boolean isNumbered(Marked object, long mark) {
         long claim = bound(object, mark);
         Keeper keeper = find(keeper(claim));

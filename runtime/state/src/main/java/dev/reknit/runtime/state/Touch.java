@@ -39,10 +39,15 @@ final class Touch {
     List<Saved<?, ?>> recent;
 
     private final long mark;
+
+    /** The result of {@link Keeper#callersClaim} when the object was touched. */
+    private final long claim;
+
     private final @Nullable InstanceLock lock;
 
     Touch(Object object, PartLayout layout, boolean certain, int position) {
         this.mark = object instanceof Marked marked ? marked.reknit$mark() : 0;
+        this.claim = object instanceof Marked marked ? Keeper.callersClaim(marked) : 0;
         this.lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
         this.object = object;
         this.certain = certain;
@@ -111,6 +116,9 @@ final class Touch {
     void restoreIdentity() {
         if (object instanceof Marked marked) {
             Keeper.restore(marked, mark);
+            if (claim != 0) {
+                Keeper.restoreClaim(marked, claim);
+            }
         }
         if (lock != null && object instanceof Tracked tracked && tracked.reknit$lock() != lock) {
             tracked.reknit$lock(lock);
