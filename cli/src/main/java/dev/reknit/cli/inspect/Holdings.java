@@ -233,7 +233,8 @@ public final class Holdings {
     @Nullable
     public Identity named(long number) {
         if (!names.containsKey(number) && !hasPackedNames && !packs().all().isEmpty()) {
-            // The log may begin with compacted records whose declarations are pruned.
+            // The journal may still have records of an object after the record that names it was pruned. Take the
+            // missing names from the packs, once.
             hasPackedNames = true;
             LogIndex whole = new LogIndex();
             index.store().read(index.store().first(), whole);

@@ -28,8 +28,8 @@ final class SecureRandoms extends MethodVisitor {
     }
 
     /**
-     * Wraps the visitor of a method, unless the method is a class initializer, which does not run within the same call
-     * in each process.
+     * Wraps the visitor of a method. A class initializer is left unchanged, because the call that triggers it can
+     * differ from process to process.
      */
     static MethodVisitor around(MethodVisitor next, String method) {
         return method.equals("<clinit>") ? next : new SecureRandoms(next);

@@ -4,7 +4,7 @@ import dev.reknit.Retry
 import kotlinx.coroutines.delay
 
 /** What is refused by name. */
-class RefusedSuspending(private val script: Script) {
+class RefusedSuspending(@dev.reknit.Ephemeral private val script: Script) {
     @dev.reknit.Checkpointed
     suspend fun rolledBack() = delay(1)
 

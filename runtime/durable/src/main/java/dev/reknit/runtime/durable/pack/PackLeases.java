@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The current packs of a store. A reader leases the packs, which keeps them and the log after them from being deleted.
- * A reader never waits for a lease, because a recovery runs application code, which may load other objects.
- * Thread-safe.
+ * The current packs of a store. A reader leases them, which keeps them and the journal after them from being deleted.
+ * Acquiring a lease never waits for other readers or for compaction: a recovery runs application code, which may load
+ * another object and so need a second lease. Thread-safe.
  */
 public final class PackLeases {
     private Lease current = new Lease(Packs.NONE);
