@@ -143,7 +143,7 @@ final class Sources {
             }
             try (DataFile now = store.open(last);
                     DataFile then = new BackupFolder(files, reader, "").open(last)) {
-                return StoreFiles.goesOn(then, now, Long.parseLong(last.substring(0, last.indexOf('.'))));
+                return StoreFiles.continuesExactly(then, now, Long.parseLong(last.substring(0, last.indexOf('.'))));
             } catch (NoSuchFileException pruned) {
                 List<String> segments =
                         store.list().stream().filter(StoreLayout::isSegment).toList();

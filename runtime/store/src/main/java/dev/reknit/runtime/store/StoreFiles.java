@@ -170,6 +170,19 @@ public final class StoreFiles {
      * @param first the number in the segment's name
      */
     public static boolean goesOn(DataFile earlier, DataFile later, long first) throws IOException {
+        return continues(earlier, later, first, true);
+    }
+
+    /**
+     * As {@link #goesOn}, but every record must be unchanged. A shorter record of a diverged copy is otherwise
+     * indistinguishable from an erased one.
+     */
+    public static boolean continuesExactly(DataFile earlier, DataFile later, long first) throws IOException {
+        return continues(earlier, later, first, false);
+    }
+
+    private static boolean continues(DataFile earlier, DataFile later, long first, boolean allowsErasure)
+            throws IOException {
         FileHeader header = FileHeader.read(earlier, FileHeader.Kind.SEGMENT, first);
         if (header == null || !header.equals(FileHeader.read(later, FileHeader.Kind.SEGMENT, first))) {
             return false;
@@ -183,7 +196,7 @@ public final class StoreFiles {
             boolean isErased = after.type() == Frame.CLOSED
                     || (after.type() == before.type()
                             && after.stored().remaining() < before.stored().remaining());
-            if (!isErased && !after.stored().equals(before.stored())) {
+            if (!(allowsErasure && isErased) && !after.stored().equals(before.stored())) {
                 return false;
             }
         }
