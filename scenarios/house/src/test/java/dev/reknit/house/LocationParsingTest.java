@@ -27,7 +27,10 @@ class LocationParsingTest {
             AbstractWeaveMojo Path.of each
             AbstractWeaveMojo Path.of project.getBuild
             AttachCommand Path.of Startup.class
+            ClassScan new File each
+            ClassScan new File location.toURI
             MissingWeaving Path.of URI.create
+            Place new File directory
             Place new File new
             ReknitAgent new File source.getLocation
             ReportMojo Path.of each
