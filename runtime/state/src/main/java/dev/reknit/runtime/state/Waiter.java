@@ -48,14 +48,14 @@ public final class Waiter implements AutoCloseable {
     /**
      * Checks whether this thread is deadlocked.
      *
-     * @param cure the remedy, which ends the message
+     * @param remedy the end of the exception's message
      * @throws CheckpointDeadlockException if it is
      */
-    public void check(String cure) {
+    public void check(String remedy) {
         List<String> circle = lastingCircle();
         if (!circle.isEmpty()) {
             throw new CheckpointDeadlockException("This thread " + doing.get() + ", and so for "
-                    + String.join("; ", circle) + ", which this thread holds. This is a deadlock; " + cure);
+                    + String.join("; ", circle) + ", which this thread holds. This is a deadlock; " + remedy);
         }
     }
 

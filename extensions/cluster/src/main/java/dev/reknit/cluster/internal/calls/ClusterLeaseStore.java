@@ -94,7 +94,7 @@ public final class ClusterLeaseStore implements LeaseStore {
 
     /**
      * Returns whether a hold time has elapsed. Uses the time of day, because a restarted member would otherwise start
-     * every hold time anew.
+     * every hold time again.
      */
     private boolean isOver(LeaseTable.Held hold) {
         return calls.millis() - hold.taken().millis()
