@@ -6,6 +6,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ enum BuiltIns {
         if (!candidate || type.isInterface() || type == Object.class) {
             return null;
         }
-        Serializer common = common(type.getName());
+        Serializer common = common(jdkName(type));
         if (common != null) {
             return common;
         }
@@ -93,6 +94,18 @@ enum BuiltIns {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns the name of a JDK class, or of the JDK class that a tracked collection extends. The tracked collection's
+     * own name cannot be a case of a switch: relocating a jar rewrites the string, but not its compiled hash code.
+     */
+    private static String jdkName(Class<?> type) {
+        Class<?> each = type;
+        while (!isOfJdk(each.getName())) {
+            each = Objects.requireNonNull(each.getSuperclass());
+        }
+        return each.getName();
     }
 
     private static boolean isOfJdk(String name) {

@@ -29,26 +29,25 @@ import org.jspecify.annotations.Nullable;
  * subclass.
  */
 final class MutableCollections {
-    private static final String TRACKED = "dev.reknit.runtime.state.collections.";
     private static final String COMPARATOR = "=comparator Ljava/util/Comparator;";
 
     private MutableCollections() {}
 
-    /** Creates the serializer for a stored name or a class name; null if it is none of these collections. */
+    /** Creates the serializer for the name of a JDK class; null if it is none of these collections. */
     static @Nullable Serializer create(String name) {
         return switch (name) {
-            case "java.util.ArrayList", TRACKED + "TrackedArrayList" ->
+            case "java.util.ArrayList" ->
                 list("java.util.ArrayList", TrackedArrayList.class, TrackedArrayList::new);
-            case "java.util.LinkedList", TRACKED + "TrackedLinkedList" ->
+            case "java.util.LinkedList" ->
                 list("java.util.LinkedList", TrackedLinkedList.class, any -> new TrackedLinkedList<>());
-            case "java.util.ArrayDeque", TRACKED + "TrackedArrayDeque" ->
+            case "java.util.ArrayDeque" ->
                 list("java.util.ArrayDeque", TrackedArrayDeque.class, TrackedArrayDeque::new);
-            case "java.util.concurrent.ConcurrentLinkedQueue", TRACKED + "TrackedConcurrentLinkedQueue" ->
+            case "java.util.concurrent.ConcurrentLinkedQueue" ->
                 list(
                         "java.util.concurrent.ConcurrentLinkedQueue",
                         TrackedConcurrentLinkedQueue.class,
                         any -> new TrackedConcurrentLinkedQueue<>());
-            case "java.util.concurrent.CopyOnWriteArrayList", TRACKED + "TrackedCopyOnWriteArrayList" ->
+            case "java.util.concurrent.CopyOnWriteArrayList" ->
                 list(
                         "java.util.concurrent.CopyOnWriteArrayList",
                         TrackedCopyOnWriteArrayList.class,
@@ -60,22 +59,22 @@ final class MutableCollections {
                         "java.util.concurrent.ConcurrentLinkedDeque",
                         java.util.concurrent.ConcurrentLinkedDeque.class,
                         any -> new java.util.concurrent.ConcurrentLinkedDeque<>());
-            case "java.util.HashSet", TRACKED + "TrackedHashSet" ->
+            case "java.util.HashSet" ->
                 set(
                         "java.util.HashSet",
                         TrackedHashSet.class,
                         size -> size == 0 ? new TrackedHashSet<>() : new TrackedHashSet<>(TableLength.capacity(size)));
-            case "java.util.concurrent.CopyOnWriteArraySet", TRACKED + "TrackedCopyOnWriteArraySet" ->
+            case "java.util.concurrent.CopyOnWriteArraySet" ->
                 set(
                         "java.util.concurrent.CopyOnWriteArraySet",
                         TrackedCopyOnWriteArraySet.class,
                         any -> new TrackedCopyOnWriteArraySet<>());
-            case "java.util.HashMap", TRACKED + "TrackedHashMap" ->
+            case "java.util.HashMap" ->
                 map(
                         "java.util.HashMap",
                         TrackedHashMap.class,
                         size -> size == 0 ? new TrackedHashMap<>() : new TrackedHashMap<>(TableLength.capacity(size)));
-            case "java.util.concurrent.ConcurrentHashMap", TRACKED + "TrackedConcurrentHashMap" ->
+            case "java.util.concurrent.ConcurrentHashMap" ->
                 map(
                         "java.util.concurrent.ConcurrentHashMap",
                         TrackedConcurrentHashMap.class,
@@ -87,21 +86,21 @@ final class MutableCollections {
                         size -> new java.util.Hashtable<>(TableLength.capacity(size)));
             case "java.util.IdentityHashMap" ->
                 map("java.util.IdentityHashMap", java.util.IdentityHashMap.class, java.util.IdentityHashMap::new);
-            case "java.util.TreeMap", TRACKED + "TrackedTreeMap" ->
+            case "java.util.TreeMap" ->
                 sortedMap("java.util.TreeMap", TrackedTreeMap.class, TrackedTreeMap::new);
             case "java.util.concurrent.ConcurrentSkipListMap" ->
                 sortedMap(
                         "java.util.concurrent.ConcurrentSkipListMap",
                         java.util.concurrent.ConcurrentSkipListMap.class,
                         java.util.concurrent.ConcurrentSkipListMap::new);
-            case "java.util.TreeSet", TRACKED + "TrackedTreeSet" ->
+            case "java.util.TreeSet" ->
                 sortedSet("java.util.TreeSet", TrackedTreeSet.class, TrackedTreeSet::new);
             case "java.util.concurrent.ConcurrentSkipListSet" ->
                 sortedSet(
                         "java.util.concurrent.ConcurrentSkipListSet",
                         java.util.concurrent.ConcurrentSkipListSet.class,
                         java.util.concurrent.ConcurrentSkipListSet::new);
-            case "java.util.PriorityQueue", TRACKED + "TrackedPriorityQueue" ->
+            case "java.util.PriorityQueue" ->
                 ElementsSerializer.of(
                         TrackedPriorityQueue.class,
                         "java.util.PriorityQueue",
