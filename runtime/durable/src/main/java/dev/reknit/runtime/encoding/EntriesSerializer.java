@@ -68,7 +68,7 @@ final class EntriesSerializer extends Serializer {
         Map<@Nullable Object, @Nullable Object> map = cast(made);
         int count = index;
         while (!from.atEnd() && !from.mustWait()) {
-            map.put(from.takeReference(), from.takeReference());
+            map.put(from.takeReference(), from.takeMapValue());
             count++;
         }
         return count;
@@ -79,7 +79,7 @@ final class EntriesSerializer extends Serializer {
         Map<@Nullable Object, @Nullable Object> map = cast(made);
         while (!from.atEnd()) {
             if (from.takeBoolean()) {
-                map.put(from.takeReference(), from.takeReference());
+                map.put(from.takeReference(), from.takeMapValue());
             } else {
                 map.remove(from.takeReference());
             }

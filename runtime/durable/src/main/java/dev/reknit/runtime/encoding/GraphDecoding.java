@@ -591,6 +591,9 @@ public final class GraphDecoding {
         reader.passFields();
         int at = reader.at;
         reader.goBack(place);
+        if (serializer instanceof EntriesSerializer) {
+            reader.beginMap(slot, at);
+        }
         if (type.descriptor.contents() != Contents.NONE && serializer.fillsLater()) {
             fill(slot, -1, at, 0);
         }

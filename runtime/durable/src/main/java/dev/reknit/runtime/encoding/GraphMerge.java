@@ -127,7 +127,7 @@ public final class GraphMerge {
         for (int slot = kept.nextSetBit(0); slot >= 0; slot = kept.nextSetBit(slot + 1)) {
             write(slot, output);
             Integer revision = withRevisions ? stored.revision(slot) : null;
-            if (revision != null && !hasChangesByKey(slot)) {
+            if (revision != null && !stored.hasChangesByKey(slot)) {
                 EditEntries.writeRevision(stored.slots().number(slot), revision, output);
             }
         }
@@ -136,7 +136,7 @@ public final class GraphMerge {
 
     private void write(int slot, RecordOutput output) {
         List<Piece> pieces = stored.pieces(slot);
-        boolean changes = hasChangesByKey(slot);
+        boolean changes = stored.hasChangesByKey(slot);
         output.begin(stored.slots().number(slot), stored.slots().classes[slot]);
         ByteInput in = stored.input(slot);
         if (changes) {
@@ -153,10 +153,5 @@ public final class GraphMerge {
                 output.end();
             }
         }
-    }
-
-    private boolean hasChangesByKey(int slot) {
-        List<Piece> pieces = stored.pieces(slot);
-        return !pieces.isEmpty() && pieces.stream().anyMatch(each -> each.kind() == ClassTable.CHANGES);
     }
 }

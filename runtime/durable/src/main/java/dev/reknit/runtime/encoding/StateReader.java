@@ -31,6 +31,9 @@ public final class StateReader extends ByteInput {
     private int depth;
     private boolean waiting;
 
+    /** Null until a map with changes by key is read. */
+    private @Nullable SupersededValues superseded;
+
     StateReader(GraphDecoding graph) {
         super(new byte[0], 0, 0);
         this.graph = graph;
@@ -194,6 +197,25 @@ public final class StateReader extends ByteInput {
     /** Reads a reference, and creates its object if necessary. The caller casts the result. */
     public @Nullable Object takeReference() {
         return changed == null ? reference() : changed.take(this);
+    }
+
+    /** Prepares {@link #takeMapValue} for a map whose contents begin at an offset of its record. */
+    void beginMap(int slotOfMap, int contents) {
+        if (graph.stored().hasChangesByKey(slotOfMap)) {
+            if (superseded == null) {
+                superseded = new SupersededValues(graph.stored());
+            }
+            superseded.find(slotOfMap, contents);
+        }
+    }
+
+    /**
+     * Reads the value of a map's entry. Returns a placeholder for a {@linkplain SupersededValues superseded} value: its
+     * key is still put, so that the map gets the same table size and iteration order as the saved one.
+     */
+    @Nullable
+    Object takeMapValue() {
+        return superseded != null && superseded.skip(this) ? Boolean.FALSE : takeReference();
     }
 
     /**

@@ -393,6 +393,11 @@ final class StoredGraph {
         return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
     }
 
+    boolean hasChangesByKey(int slot) {
+        List<Piece> more = pieces(slot);
+        return !more.isEmpty() && more.stream().anyMatch(each -> each.kind() == ClassTable.CHANGES);
+    }
+
     Scan scan() {
         return scan;
     }
