@@ -15,10 +15,6 @@ enum ImplicitCommit {
     /** The statement commits earlier changes, and also changes rows itself. */
     WITH_CHANGES;
 
-    /** A comment, a quoted string or name, or the end of a statement. */
-    private static final Pattern TOKEN = Pattern.compile(
-            "(?s)/\\*.*?\\*/|(?:--|#)[^\\n]*|'(?:[^'\\\\]++|\\\\.)*+'|\"[^\"]*\"|`[^`]*`|\\$\\$.*?\\$\\$|;");
-
     private static final Pattern COMMITS =
             Pattern.compile("(?i)\\s*(alter|create|drop|rename|truncate|grant|revoke|comment"
                     + "|lock|flush|optimize|repair|check|analyze(?!\\s+(select|update|delete|format))|runscript"
@@ -38,8 +34,7 @@ enum ImplicitCommit {
         Pattern exempt = dialect == Dialect.H2 ? EXEMPT_IN_H2 : EXEMPT_IN_MYSQL;
         boolean commits = false;
         boolean changes = false;
-        String code = TOKEN.matcher(sql).replaceAll(token -> token.group().equals(";") ? ";" : " ");
-        for (String each : code.split(";", -1)) {
+        for (String each : SqlText.statements(sql)) {
             boolean isCommitting =
                     COMMITS.matcher(each).lookingAt() && !exempt.matcher(each).lookingAt();
             commits |= isCommitting;

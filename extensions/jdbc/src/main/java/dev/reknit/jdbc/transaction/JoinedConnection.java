@@ -124,7 +124,7 @@ public final class JoinedConnection implements InvocationHandler {
                     end(method.getName().equals("commit"));
                     return null;
                 }
-                rollingBackTo(first);
+                rollingBackTo(savepoints == null ? null : savepoints.get(first));
                 changingSession(true);
                 break;
             case "setSavepoint", "releaseSavepoint":
@@ -170,8 +170,7 @@ public final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    private void rollingBackTo(Object savepoint) {
-        UnitMark mark = savepoints == null ? null : savepoints.get(savepoint);
+    private void rollingBackTo(@Nullable UnitMark mark) {
         AtomicUnit unit = AtomicUnit.current();
         JoinedTransaction transaction = live();
         if (transaction == null) {
@@ -197,8 +196,16 @@ public final class JoinedConnection implements InvocationHandler {
                     + " prepared. Prepare it within the method");
         } else {
             transaction.on(step, sql);
+            checkRollbacks(transaction, sql);
         }
         advance(step.isUpdate() ? Progress.UPDATED : Progress.USED);
+    }
+
+    private void checkRollbacks(JoinedTransaction transaction, CharSequence sql) {
+        if (!sql.isEmpty() && transaction.textSavepoints.read(sql, this::rollingBackTo)) {
+            Objects.requireNonNull(transaction.unit)
+                    .setRollbackOnly("an SQL statement has rolled back its rows. Call Connection.rollback() instead");
+        }
     }
 
     private void failed(SQLException failure) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param unit null if the thread had no unit
  */
 record UnitMark(@Nullable AtomicUnit unit, long keptCalls, boolean isInCall) {
-    private static final UnitMark OUTSIDE = new UnitMark(null, 0, false);
+    static final UnitMark OUTSIDE = new UnitMark(null, 0, false);
 
     static UnitMark now() {
         AtomicUnit unit = AtomicUnit.current();

@@ -368,6 +368,27 @@ public class AtomicDataSourceTest {
     }
 
     @Test
+    void savepointsInSqlText_doNotPartRowsFromObjects() {
+        JdbcTemplate sql = new JdbcTemplate(program.database);
+        spring().executeWithoutResult(status -> {
+            program.till.atomically(() -> payBySpring(3));
+            sql.execute("savepoint Later");
+            sql.update("insert into ledger values (100)");
+            sql.execute("/* only rows */ ROLLBACK TO SAVEPOINT later");
+            sql.queryForList("select 'text; rollback'");
+        });
+        for (String rollback : List.of("rollback to savepoint early", "rollback")) {
+            assertThatThrownBy(() -> spring().executeWithoutResult(status -> {
+                        sql.execute("savepoint early");
+                        program.till.atomically(() -> payBySpring(10));
+                        sql.execute(rollback);
+                    }))
+                    .hasStackTraceContaining(rollback.equals("rollback") ? "Connection.rollback()" : "no savepoints");
+        }
+        assertBoth(3);
+    }
+
+    @Test
     void decisions_areDeletedInTime() {
         for (int i = 0; i < 160; i++) {
             program.pay(1);
