@@ -73,17 +73,21 @@ public final class ClassIndex {
         }
     }
 
-    /** Reads all resources with a path from a class loader, stopping at the first that cannot be read. */
+    /** Reads all resources with a path from a class loader, omitting those that cannot be read. */
     public static List<byte[]> resources(ClassLoader from, String path) {
         List<byte[]> found = new ArrayList<>();
+        List<URL> all;
         try {
-            for (URL each : Collections.list(from.getResources(path))) {
-                try (InputStream in = each.openStream()) {
-                    found.add(in.readAllBytes());
-                }
-            }
-        } catch (IOException unreadable) {
+            all = Collections.list(from.getResources(path));
+        } catch (IOException unlisted) {
             return found;
+        }
+        for (URL each : all) {
+            try (InputStream in = each.openStream()) {
+                found.add(in.readAllBytes());
+            } catch (IOException unreadable) {
+                // The service files of the other jars still count.
+            }
         }
         return found;
     }

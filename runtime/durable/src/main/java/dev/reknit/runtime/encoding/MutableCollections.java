@@ -36,8 +36,7 @@ final class MutableCollections {
     /** Creates the serializer for the name of a JDK class; null if it is none of these collections. */
     static @Nullable Serializer create(String name) {
         return switch (name) {
-            case "java.util.ArrayList" ->
-                list("java.util.ArrayList", TrackedArrayList.class, TrackedArrayList::new);
+            case "java.util.ArrayList" -> list("java.util.ArrayList", TrackedArrayList.class, TrackedArrayList::new);
             case "java.util.LinkedList" ->
                 list("java.util.LinkedList", TrackedLinkedList.class, any -> new TrackedLinkedList<>());
             case "java.util.ArrayDeque" ->
@@ -86,15 +85,13 @@ final class MutableCollections {
                         size -> new java.util.Hashtable<>(TableLength.capacity(size)));
             case "java.util.IdentityHashMap" ->
                 map("java.util.IdentityHashMap", java.util.IdentityHashMap.class, java.util.IdentityHashMap::new);
-            case "java.util.TreeMap" ->
-                sortedMap("java.util.TreeMap", TrackedTreeMap.class, TrackedTreeMap::new);
+            case "java.util.TreeMap" -> sortedMap("java.util.TreeMap", TrackedTreeMap.class, TrackedTreeMap::new);
             case "java.util.concurrent.ConcurrentSkipListMap" ->
                 sortedMap(
                         "java.util.concurrent.ConcurrentSkipListMap",
                         java.util.concurrent.ConcurrentSkipListMap.class,
                         java.util.concurrent.ConcurrentSkipListMap::new);
-            case "java.util.TreeSet" ->
-                sortedSet("java.util.TreeSet", TrackedTreeSet.class, TrackedTreeSet::new);
+            case "java.util.TreeSet" -> sortedSet("java.util.TreeSet", TrackedTreeSet.class, TrackedTreeSet::new);
             case "java.util.concurrent.ConcurrentSkipListSet" ->
                 sortedSet(
                         "java.util.concurrent.ConcurrentSkipListSet",
