@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Two clients for each member, who add to one number and read it while something goes wrong. */
 final class Clients {
-    /** The verifier takes long for more. */
+    /** The maximum number of calls of one client. */
     private static final int MAX_CALLS = 60;
 
     private final History history = new History();

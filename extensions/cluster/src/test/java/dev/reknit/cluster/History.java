@@ -1,169 +1,95 @@
 package dev.reknit.cluster;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
-import net.bytebuddy.agent.ByteBuddyAgent;
-import org.jetbrains.kotlinx.lincheck.Actor;
-import org.jetbrains.kotlinx.lincheck.execution.ExecutionResult;
-import org.jetbrains.kotlinx.lincheck.execution.ExecutionScenario;
-import org.jetbrains.kotlinx.lincheck.execution.HBClock;
-import org.jetbrains.kotlinx.lincheck.execution.ResultWithClock;
-import org.jetbrains.kotlinx.lincheck.util.LincheckResult;
-import org.jetbrains.kotlinx.lincheck.util.ValueResult;
-import org.jetbrains.kotlinx.lincheck.util.VoidResult;
-import org.jetbrains.lincheck.datastructures.verifier.LinearizabilityVerifier;
-import org.jetbrains.lincheck.jvm.agent.InstrumentationStrategy;
-import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentation;
 
-/**
- * What clients have asked, what they were answered, and what came before what. Lincheck's verifier says whether one object could have answered so. Safe for use by several threads.
- */
+/** The calls of clients on one sum, with their results and their order in real time. Thread-safe. */
 final class History {
     /** Instead of an amount: removes the object, so that the sum starts from zero. */
     static final int REMOVE = -1;
 
-    static {
-        beginVerifying();
-    }
-
     private final AtomicLong moments = new AtomicLong();
     private final List<Call> calls = new ArrayList<>();
 
-    /** The verifier counts on what is there where Lincheck runs the calls itself. Nothing is instrumented here. */
-    private static void beginVerifying() {
-        try {
-            LincheckInstrumentation lincheck = LincheckInstrumentation.INSTANCE;
-            lincheck.attachJavaAgentDynamically(ByteBuddyAgent.install());
-            lincheck.appendBootstrapJarToClassLoaderSearch();
-            Field strategy = LincheckInstrumentation.class.getDeclaredField("instrumentationStrategy");
-            strategy.setAccessible(true);
-            strategy.set(lincheck, InstrumentationStrategy.EAGER);
-        } catch (ReflectiveOperationException changed) {
-            throw new AssertionError(changed);
-        }
-    }
+    /** A read adds 0. An unanswered call has no result and no end, so it may take effect at any later time. */
+    private record Call(int amount, OptionalInt result, long begin, long end) {}
 
-    /** What there is one of: the sum of all amounts. */
-    public static final class Sum {
-        private int sum;
+    /** A prefix of a linearization: the indexes of the calls that are still to be ordered, and the sum so far. */
+    private record Prefix(BitSet remaining, int sum) {}
 
-        /** Adds an amount, and returns the sum. */
-        public int add(int amount) {
-            sum = amount == REMOVE ? 0 : sum + amount;
-            return sum;
-        }
-
-        /** The same where nobody knows the answer. */
-        public void addUnanswered(int amount) {
-            add(amount);
-        }
-
-        /** The sum. */
-        public int get() {
-            return sum;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Sum that && that.sum == sum;
-        }
-
-        @Override
-        public int hashCode() {
-            return sum;
-        }
-    }
-
-    /** {@code end}: none for a call that was never answered, which may be made at any time. */
-    private record Call(Actor actor, LincheckResult result, long begin, long end) {}
-
-    /** Notes a call that adds an amount. */
+    /** Records a call that adds an amount. */
     int add(int amount, Callable<Integer> call) throws Exception {
-        long begin = moments.incrementAndGet();
+        long begin = moment();
         int sum = call.call();
-        note(new Call(actor("add", amount), new ValueResult(sum), begin, moments.incrementAndGet()));
+        note(new Call(amount, OptionalInt.of(sum), begin, moment()));
         return sum;
     }
 
-    /** Notes that nobody has answered a call, which began at a {@link #moment}. */
+    /** Records a call with an unknown outcome, which began at a {@link #moment}. */
     void unanswered(int amount, long began) {
-        note(new Call(actor("addUnanswered", amount), VoidResult.INSTANCE, began, Long.MAX_VALUE));
+        note(new Call(amount, OptionalInt.empty(), began, Long.MAX_VALUE));
     }
 
     long moment() {
         return moments.incrementAndGet();
     }
 
-    /** Notes a call that reads the sum. */
+    /** Records a call that reads the sum. */
     int get(Callable<Integer> call) throws Exception {
-        long begin = moments.incrementAndGet();
-        int sum = call.call();
-        note(new Call(actor("get"), new ValueResult(sum), begin, moments.incrementAndGet()));
-        return sum;
+        return add(0, call);
     }
 
     private synchronized void note(Call call) {
         calls.add(call);
     }
 
-    private static Actor actor(String name, Object... arguments) {
-        try {
-            Method method = arguments.length == 0 ? Sum.class.getMethod(name) : Sum.class.getMethod(name, int.class);
-            return new Actor(method, List.of(arguments));
-        } catch (NoSuchMethodException impossible) {
-            throw new AssertionError(impossible);
-        }
-    }
-
     synchronized int size() {
         return calls.size();
     }
 
-    /** Whether one object could have given all answers. */
+    /**
+     * Returns whether one object could have given all results. Each prefix is visited once (Lowe, "Testing for
+     * Linearizability", 2017). A search without that memory, such as Lincheck's, tries every order of concurrent reads
+     * before it revises an earlier choice, and does not finish on a few hundred calls.
+     */
     synchronized boolean isLinearizable() {
-        List<List<Call>> threads = threads();
-        List<List<Actor>> actors = new ArrayList<>();
-        List<List<ResultWithClock>> results = new ArrayList<>();
-        for (List<Call> each : threads) {
-            actors.add(each.stream().map(Call::actor).toList());
-            results.add(each.stream()
-                    .map(call -> new ResultWithClock(call.result, clock(call, threads)))
-                    .toList());
-        }
-        return new LinearizabilityVerifier(Sum.class)
-                .verifyResults(
-                        new ExecutionScenario(List.of(), actors, List.of(), null),
-                        new ExecutionResult(List.of(), results, List.of()));
-    }
-
-    /** Calls that did not overlap, one after the other. */
-    private List<List<Call>> threads() {
-        List<List<Call>> threads = new ArrayList<>();
-        calls.sort(Comparator.comparing(Call::begin));
-        for (Call each : calls) {
-            List<Call> free = threads.stream()
-                    .filter(thread -> thread.get(thread.size() - 1).end < each.begin)
-                    .findFirst()
-                    .orElse(null);
-            if (free == null) {
-                free = new ArrayList<>();
-                threads.add(free);
+        BitSet all = new BitSet();
+        all.set(0, calls.size());
+        Deque<Prefix> open = new ArrayDeque<>(List.of(new Prefix(all, 0)));
+        Set<Prefix> seen = new HashSet<>();
+        for (Prefix next = open.poll(); next != null; next = open.poll()) {
+            if (next.remaining.isEmpty()) {
+                return true;
             }
-            free.add(each);
+            extensions(next).stream().filter(seen::add).forEach(open::push);
         }
-        return threads;
+        return false;
     }
 
-    /** How many calls of each thread were answered before a call began. */
-    private static HBClock clock(Call call, List<List<Call>> threads) {
-        return new HBClock(threads.stream()
-                .mapToInt(thread -> (int)
-                        thread.stream().filter(each -> each.end < call.begin).count())
-                .toArray());
+    /** Extends a prefix by each call that has the right result, and that no remaining call precedes. */
+    private List<Prefix> extensions(Prefix prefix) {
+        long firstEnd = prefix.remaining.stream()
+                .mapToLong(each -> calls.get(each).end)
+                .min()
+                .orElseThrow();
+        List<Prefix> longer = new ArrayList<>();
+        prefix.remaining.stream().forEach(index -> {
+            Call call = calls.get(index);
+            int sum = call.amount == REMOVE ? 0 : prefix.sum + call.amount;
+            if (call.begin < firstEnd && call.result.orElse(sum) == sum) {
+                BitSet remaining = (BitSet) prefix.remaining.clone();
+                remaining.clear(index);
+                longer.add(new Prefix(remaining, sum));
+            }
+        });
+        return longer;
     }
 }

@@ -41,4 +41,17 @@ class VerifierTest {
         history.get(() -> 0);
         assertThat(history.isLinearizable()).isFalse();
     }
+
+    @Test
+    void longHistoryWithConcurrentReads_isDecided() throws Exception {
+        history.unanswered(5, history.moment());
+        for (int i = 0; i < 100; i++) {
+            history.get(() -> history.get(() -> history.get(() -> 0)));
+        }
+        history.add(1, () -> 6);
+        history.add(History.REMOVE, () -> 0);
+        assertThat(history.isLinearizable()).isTrue();
+        history.get(() -> 6);
+        assertThat(history.isLinearizable()).isFalse();
+    }
 }
