@@ -32,7 +32,7 @@ class DefectsTest {
             new Defect("a moved part keeps its owner", "ObjectTable", "claim", "takeOver|share"),
             new Defect("a former owner is not notified", "CallChanges", "isOurs", "notifyOthers"),
             new Defect("a part that has come back is ignored", "CallChanges", "isOurs", "addShared"),
-            new Defect("dates in a moved part are not shared", "Takeovers", "", "shareUnmarkedIn"),
+            new Defect("dates in a moved part are not shared", "GraphEncoding", "", "shareUnmarkedIn"),
             new Defect("a copy counts as its original", "Keeper", "bound", "identityHashCode"),
             new Defect("a copier overwrites the mark", "ScopeTouches", "", "restoreIdentity"),
             new Defect("a rollback skips fields", "FieldsUndo", "undo", "reknit.undo"));

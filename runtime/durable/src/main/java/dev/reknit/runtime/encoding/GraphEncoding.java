@@ -195,7 +195,9 @@ public final class GraphEncoding {
             throw refused(collection, e);
         }
         drain(collection, false);
-        if (!done) {
+        if (done) {
+            table.shareUnmarkedIn(collection);
+        } else {
             changed(collection);
         }
     }
@@ -255,6 +257,7 @@ public final class GraphEncoding {
                 } else {
                     edits.write(object, number, serializer, isSaved && object == from);
                 }
+                table.shareUnmarkedIn(object);
             }
         } catch (Refusal e) {
             throw refused(from, e);

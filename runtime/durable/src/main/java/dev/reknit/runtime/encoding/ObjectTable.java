@@ -309,15 +309,19 @@ public final class ObjectTable extends Numbers {
 
     /**
      * Arranges that the other graphs sharing an object are notified of changes to the arrays, dates and similar objects
-     * in it.
+     * in it. Called whenever the object is written: it may have gained such objects, and this graph may have released
+     * them while the object was elsewhere.
      */
-    public void shareUnmarkedIn(Marked part) {
+    void shareUnmarkedIn(Object part) {
+        if (!marks.sharesWithOthers(part) || !marks.allowsTakeover()) {
+            return;
+        }
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
         Deque<Object> ahead = new ArrayDeque<>(List.of(part));
         while (!ahead.isEmpty()) {
             forEachCompared(ahead.remove(), each -> {
-                if (!(each instanceof Marked) && seen.add(each)) {
-                    marks.shareUnmarked(each, part);
+                // The walk ends at an object that is registered already, or its cost would be quadratic.
+                if (!(each instanceof Marked) && seen.add(each) && marks.shareUnmarked(each, part)) {
                     ahead.add(each);
                 }
             });

@@ -222,16 +222,34 @@ public abstract class Keeper {
         }
     }
 
-    /** Registers this keeper and the sharers of a holder as sharers of an unmarked object within that holder. */
-    public final void shareUnmarked(Object part, Marked holder) {
-        List<Keeper> all = new ArrayList<>(sharing(holder));
+    /** Returns whether the state of another keeper may contain an object of this keeper's state. */
+    public final boolean sharesWithOthers(Object part) {
+        return mayBeShared(part) && all(part).stream().anyMatch(each -> each != this);
+    }
+
+    private boolean mayBeShared(Object part) {
+        return part instanceof Marked marked ? isShared(marked) : sharesUnmarked;
+    }
+
+    /**
+     * Registers this keeper and the other keepers of a holder as sharers of an unmarked object within that holder.
+     *
+     * @return false if all of them were registered already
+     */
+    public final boolean shareUnmarked(Object part, Object holder) {
+        List<Keeper> all = all(holder);
         all.add(this);
+        boolean added = false;
         synchronized (lock(part)) {
             for (Keeper each : all) {
-                Sharers.add(part, each.id, each.id << NUMBER_BITS);
-                each.sharesUnmarked = true;
+                if (!each.isClosed() && Sharers.claim(part, each.id) == 0) {
+                    Sharers.add(part, each.id, each.id << NUMBER_BITS);
+                    each.sharesUnmarked = true;
+                    added = true;
+                }
             }
         }
+        return added;
     }
 
     /** Releases an object that the state no longer refers to. If this keeper owns it, a sharer becomes the owner. */
@@ -277,7 +295,7 @@ public abstract class Keeper {
      * it.
      */
     public final void notifyOthers(Object part) {
-        if (part instanceof Marked marked ? isShared(marked) : sharesUnmarked) {
+        if (mayBeShared(part)) {
             for (Keeper each : all(part)) {
                 if (each != this) {
                     each.sharedWritten(part);

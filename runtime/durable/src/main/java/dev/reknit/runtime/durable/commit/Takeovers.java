@@ -22,7 +22,6 @@ public final class Takeovers {
         List<Marked> taken = state.table().takeForeign();
         for (int i = 0; i < taken.size(); i++) {
             Marked part = taken.get(i);
-            state.table().shareUnmarkedIn(part);
             List<Keeper> keepers = new ArrayList<>(Keeper.sharing(part));
             Keeper owner = Keeper.of(part);
             if (owner != null) {
