@@ -215,17 +215,17 @@ public final class StoreRestore {
     private Set<String> needless(Archive archive, Timeline timeline) throws IOException {
         Set<String> needless = new HashSet<>(archive.state().history().list());
         archive.state().files().list().forEach(needless::remove);
-        boolean any = false;
+        boolean hasBegun = false;
         for (ObjectHistory each : timeline.objects()) {
             Recipe recipe = timeline.of(each.identity());
+            hasBegun |= recipe.exists() || each.isRemovedBy(timeline.last());
             if (recipe.exists()) {
-                any = true;
                 check(recipe, archive.moment());
             }
             recipe.base().files().forEach(file -> needless.remove(Snapshot.file(file.number())));
             each.obsoleteAt(timeline.last()).forEach(file -> needless.add(Snapshot.file(file.number())));
         }
-        if (!any && archive.from() == 0 && archive.moment().isTime()) {
+        if (!hasBegun && archive.from() == 0 && archive.moment().isTime()) {
             throw Archive.nowhere(backups, source, archive.moment(), "their journal begins later");
         }
         return needless;

@@ -194,6 +194,11 @@ public final class ObjectHistory {
                 .toList();
     }
 
+    /** Returns whether the journal has a removal of the object up to a position. */
+    public boolean isRemovedBy(long last) {
+        return ends.floor(last) != null;
+    }
+
     boolean isRemovedAfter(long position) {
         return ends.higher(position) != null;
     }

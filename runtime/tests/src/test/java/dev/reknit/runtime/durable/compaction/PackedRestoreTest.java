@@ -225,6 +225,20 @@ class PackedRestoreTest {
         check(folder -> restore().one(identity(0)::equals, moment, folder), history.model);
     }
 
+    @Test
+    void timeAfterTheRemovalOfTheOnlyObject_hasNoObjects() {
+        begin(0);
+        try (World world = archived()) {
+            history.add(0);
+            Checkpoints.remove(Notebook.Effects.class, "0");
+            history.step(Set.of(), 0);
+            history.add(1);
+            backUp();
+        }
+        Moment moment = history.steps.get(1).moment(true);
+        check(folder -> restore().all(moment, folder), Map.of());
+    }
+
     @Checkpointed(name = "Renamed")
     @FormerNames({"Effects", "dev.reknit.runtime.durable.Notebook$Effects"})
     static final class Renamed {
