@@ -3,9 +3,7 @@ package dev.reknit.scenarios.shape;
 import dev.reknit.Checkpointed;
 import dev.reknit.Retry;
 
-/**
- * Methods that throw at line numbers that StackTraceTest asserts. Adding a line above them requires updating that test.
- */
+/** StackTraceTest asserts the line numbers of these methods, so adding a line requires updating that test. */
 public final class Traced {
     private static int calls;
 
