@@ -91,6 +91,7 @@ class FirstCheckpointTest {
 
     @Test
     @Tag("integration")
+    @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void crashAtEachOperation_neverLocksAnObjectOut() {
         CrashSuite suite = CrashSuite.of(Counting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
