@@ -52,9 +52,9 @@ final class KeyFold {
             while (each.kind() == ClassTable.CHANGES && !in.atEnd()) {
                 boolean there = in.bool();
                 int from = in.at;
-                ByteBuffer key = reference(in);
+                ByteBuffer key = stored.scan().reference(in);
                 if (there && entries) {
-                    reference(in);
+                    stored.scan().reference(in);
                 }
                 changes.put(key, new Change(there, in.bytes, from, in.at));
             }
@@ -62,18 +62,12 @@ final class KeyFold {
         return changes;
     }
 
-    private ByteBuffer reference(ByteInput in) {
-        int from = in.at;
-        stored.scan().skip('L', in, null);
-        return ByteBuffer.wrap(in.bytes, from, in.at - from);
-    }
-
     private void copyUnchanged(ByteInput in, Map<ByteBuffer, Change> changes, boolean entries, StateWriter to) {
         while (!in.atEnd()) {
             int from = in.at;
-            ByteBuffer key = reference(in);
+            ByteBuffer key = stored.scan().reference(in);
             if (entries) {
-                reference(in);
+                stored.scan().reference(in);
             }
             if (!changes.containsKey(key)) {
                 to.between();

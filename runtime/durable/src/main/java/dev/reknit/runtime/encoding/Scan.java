@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding;
 
+import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,13 @@ final class Scan {
             case 'D' -> in.skip(Double.BYTES);
             default -> skipReference(in, numbers);
         }
+    }
+
+    /** Skips a value of a reference type, and returns a view of its bytes. */
+    ByteBuffer reference(ByteInput in) {
+        int from = in.at;
+        skipReference(in, null);
+        return ByteBuffer.wrap(in.bytes, from, in.at - from);
     }
 
     private void skipReference(ByteInput in, @Nullable LongConsumer numbers) {

@@ -43,7 +43,7 @@ final class SupersededValues {
             ByteInput in = stored.input(each);
             while (each.kind() == ClassTable.CHANGES && !in.atEnd()) {
                 boolean present = in.bool();
-                ByteBuffer key = key(in);
+                ByteBuffer key = stored.scan().reference(in);
                 ByteInput value = new ByteInput(in.bytes, in.at, in.end);
                 if (present) {
                     stored.scan().skip('L', in, null);
@@ -65,14 +65,8 @@ final class SupersededValues {
 
     private void findInContents(ByteInput in, Map<ByteBuffer, ?> changed) {
         while (!in.atEnd()) {
-            skipValue(in, changed.containsKey(key(in)));
+            skipValue(in, changed.containsKey(stored.scan().reference(in)));
         }
-    }
-
-    private ByteBuffer key(ByteInput in) {
-        int from = in.at;
-        stored.scan().skip('L', in, null);
-        return ByteBuffer.wrap(in.bytes, from, in.at - from);
     }
 
     private void skipValue(ByteInput in, boolean isSuperseded) {

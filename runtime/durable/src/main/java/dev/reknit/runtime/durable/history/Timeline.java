@@ -53,6 +53,10 @@ import org.jspecify.annotations.Nullable;
  * the latest consistent cut; the technique is known as rollback propagation.
  */
 public final class Timeline {
+    /** A deletion and an offline restore both retire an object's number; after pruning, they look the same. */
+    private static final String FORGOTTEN_PARTNER =
+            "a partner that has no checkpoint from that time, because it was deleted or replaced by a restore";
+
     private final List<Store> stores;
     private final Moment moment;
     private final Set<String> given;
@@ -441,7 +445,7 @@ public final class Timeline {
             for (UnitRecord.Part each : unit.parts()) {
                 ObjectHistory partner = find(each.object())
                         .or(() -> findPacked(each.object()))
-                        .orElseThrow(() -> bound(identity, unit, "an object that was deleted"));
+                        .orElseThrow(() -> bound(identity, unit, FORGOTTEN_PARTNER));
                 going.computeIfAbsent(
                         partner, any -> recipe(partner, record.position() - 1, Instant.MAX, file -> true));
             }

@@ -44,6 +44,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls, atomic units, checkpoints, backups that crash, restarts and restores in random order; a twin of plain maps has each moment. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
@@ -73,6 +75,14 @@ class RestoreHistoriesTest {
         assertThat(seen)
                 .containsKeys(
                         "backup", "store at a position", "store at a time", "object", "running object", "partner");
+    }
+
+    /** In these histories, an offline restore renumbers a partner, and its earlier records are then pruned. */
+    @ParameterizedTest
+    @ValueSource(ints = {2436, 3166})
+    void partnerReplacedByARestore_isReportedAsHavingNoCheckpoint(int seed) {
+        run(seed);
+        assertThat(seen).containsKeys("object", "running object, refused");
     }
 
     private void run(int seed) {
