@@ -14,7 +14,9 @@ import dev.reknit.testkit.crash.CrashScenario;
 import dev.reknit.testkit.crash.CrashSuite;
 import dev.reknit.testkit.crash.Fault;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +36,7 @@ class FirstCheckpointTest {
     static final class Counting implements CrashScenario {
         private final Map<String, Long> acknowledged = new HashMap<>();
         private final Map<String, Long> begun = new HashMap<>();
+        private final List<World> vanished = new ArrayList<>();
 
         @Override
         public void work(Folder folder) {
@@ -77,12 +80,16 @@ class FirstCheckpointTest {
             acknowledged.put(name, stock.total());
         }
 
-        private static void run(Folder folder, Runnable process) {
+        private void run(Folder folder, Runnable process) {
+            // Their folders are closed by now. Without this, the long form keeps more than 10,000 threads.
+            vanished.forEach(World::bury);
+            vanished.clear();
             World world = new World(new LentFolder(folder));
             try {
                 process.run();
             } catch (StoreException crashed) {
                 world.vanish();
+                vanished.add(world);
                 throw crashed;
             }
             world.close();
@@ -91,7 +98,7 @@ class FirstCheckpointTest {
 
     @Test
     @Tag("integration")
-    @Timeout(value = 45, unit = TimeUnit.MINUTES)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void crashAtEachOperation_neverLocksAnObjectOut() {
         CrashSuite suite = CrashSuite.of(Counting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
