@@ -51,7 +51,7 @@ selected() {
 one_thread="$(selected RetryBenchmark FallbackBenchmark RetryFallbackBenchmark BreakerBenchmark \
     BreakerRecordingBenchmark BulkheadBenchmark RateLimitBenchmark TimeoutBenchmark StackBenchmark \
     StageStackBenchmark DisabledBenchmark CountedBenchmark ManyRetriesBenchmark ManyStacksBenchmark \
-    KeyedLimitBenchmark RetryFailingBenchmark || true)"
+    KeyedLimitBenchmark OptionBenchmark RetryFailingBenchmark || true)"
 read -r -a options <<< "${REKNIT_BENCH_OPTIONS:-}"
 two_threads="$(selected RetryBenchmark FallbackBenchmark BreakerBenchmark BulkheadBenchmark \
     RateLimitBenchmark TimeoutBenchmark StackBenchmark CountedBenchmark ManyStacksBenchmark || true)"
@@ -128,6 +128,9 @@ if [ -n "$(selected StoreTransferBenchmark || true)" ]; then
 fi
 if [ -n "$(selected StoreObjectBenchmark || true)" ]; then
     "${java[@]}" -Xmx5g dev.reknit.benchmarks.store.WarehouseBenchmark "$results/store-object.json" 1000000
+fi
+if [ -n "$(selected StoreCommitBenchmark || true)" ]; then
+    "${java[@]}" dev.reknit.benchmarks.store.CommitBenchmark
 fi
 if [ -n "$(selected DatabaseBenchmark || true)" ]; then
     "${java[@]}" dev.reknit.benchmarks.database.DatabaseBenchmark 30

@@ -2,6 +2,7 @@ package dev.reknit.benchmarks;
 
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -60,6 +61,7 @@ public class PoolBenchmark {
     @Param({
         "Direct",
         "Failover",
+        "FailoverMutableList",
         "RoundRobin",
         "LeastLoaded",
         "GrpcRoundRobin",
@@ -73,10 +75,14 @@ public class PoolBenchmark {
     public String by = "";
 
     private final List<Store> stores = List.of(new Well(1), new Well(2), new Well(3));
+    private final List<Store> mutable = new ArrayList<>(stores);
     private final List<Store> withBroken = List.of(new Broken(), new Well(2), new Well(3));
 
     @Redundant(from = "stores")
     private Store failover;
+
+    @Redundant(from = "mutable")
+    private Store failoverMutable;
 
     @Redundant(from = "stores", strategy = Strategy.ROUND_ROBIN)
     private Store inTurn;
@@ -99,6 +105,7 @@ public class PoolBenchmark {
     public void choose() {
         store = switch (by) {
             case "Failover" -> failover;
+            case "FailoverMutableList" -> failoverMutable;
             case "RoundRobin" -> inTurn;
             case "LeastLoaded" -> leastLoaded;
             case "FailsOver" -> failsOver;

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** One row of the report: the class of a benchmark, its parameters and the number of threads. */
-record Case(String benchmark, boolean trace, boolean fails, int threads) {
+record Case(String benchmark, boolean trace, boolean fails, String option, int threads) {
     private static final List<String> BENCHMARKS = List.of(
             "Retry",
             "Fallback",
@@ -21,6 +21,7 @@ record Case(String benchmark, boolean trace, boolean fails, int threads) {
             "ManyRetries",
             "ManyStacks",
             "Counted",
+            "Option",
             "Disabled",
             "RetryFailing",
             "FirstCall");
@@ -30,13 +31,15 @@ record Case(String benchmark, boolean trace, boolean fails, int threads) {
                     each -> BENCHMARKS.indexOf(each.benchmark))
             .thenComparing(Case::threads)
             .thenComparing(Case::trace)
-            .thenComparing(Case::fails);
+            .thenComparing(Case::fails)
+            .thenComparing(Case::option);
 
     static Case of(JsonNode result) {
         return new Case(
                 result.get("benchmark").asText().replaceFirst(".*\\.(\\w+)Benchmark\\..*", "$1"),
                 result.at("/params/trace").asBoolean(),
                 result.at("/params/fails").asBoolean(),
+                result.at("/params/option").asText(),
                 result.get("threads").asInt());
     }
 
@@ -55,6 +58,7 @@ record Case(String benchmark, boolean trace, boolean fails, int threads) {
             case "Stack" -> "retry, breaker and bulkhead";
             case "StageStack" -> "retry, breaker and bulkhead, complete stage";
             case "Counted" -> "retry, breaker and bulkhead, metrics exported";
+            case "Option" -> option.equals("hedge") ? option : "retry, breaker and bulkhead, " + option;
             case "ManyRetries" -> "retry, 16 call sites by turns";
             case "ManyStacks" -> "retry, breaker and bulkhead, 16 call sites by turns";
             case "Disabled" -> "all switched off";
