@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Defers filling the collections that call {@code hashCode} or a comparator on their keys: maps and sets whose keys are
- * objects. Changes to such collections are deferred too. The collections are filled after everything else is loaded,
+ * objects, and all collections with a comparator. Changes to such collections are deferred too. The collections are filled after everything else is loaded,
  * starting with the collections that another collection's keys refer to. If the collections refer to each other, some
  * key is inevitably hashed before it is complete. So at the end, the collections that cannot find their keys are
  * refilled.

@@ -81,6 +81,9 @@ final class ElementsSerializer extends Serializer {
 
     @Override
     int fill(Object made, StateReader from, int index) {
+        if (asks && from.mustWaitForComparator(made)) {
+            return index;
+        }
         @SuppressWarnings("unchecked")
         Collection<@Nullable Object> collection = (Collection<@Nullable Object>) made;
         int count = index;

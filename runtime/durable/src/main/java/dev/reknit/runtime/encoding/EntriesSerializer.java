@@ -65,6 +65,9 @@ final class EntriesSerializer extends Serializer {
 
     @Override
     int fill(Object made, StateReader from, int index) {
+        if (from.mustWaitForComparator(made)) {
+            return index;
+        }
         Map<@Nullable Object, @Nullable Object> map = cast(made);
         int count = index;
         while (!from.atEnd() && !from.mustWait()) {

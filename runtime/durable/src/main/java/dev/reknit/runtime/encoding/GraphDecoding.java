@@ -619,10 +619,8 @@ public final class GraphDecoding {
             reader.begin(StoredClass.NONE);
             if (piece.kind() == ClassTable.MORE) {
                 index = fill(slot, made, serializer, index);
-            } else if (late.isNow()) {
+            } else if (!reader.mustWaitForChanges(stored.typeOf(slot).descriptor)) {
                 serializer.change(made, reader);
-            } else {
-                reader.waitHere();
             }
             int reached = reader.at;
             boolean waits = reader.takeWaiting();

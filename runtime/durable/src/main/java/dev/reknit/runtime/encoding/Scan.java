@@ -12,6 +12,9 @@ final class Scan {
     private final IntFunction<StoredClass> classes;
     private int depth;
 
+    /** Whether a comparator or clock of a constructor has been skipped since this flag was cleared. */
+    private boolean hasConstructorValue;
+
     Scan(IntFunction<StoredClass> classes) {
         this.classes = classes;
     }
@@ -36,6 +39,19 @@ final class Scan {
         int from = in.at;
         skipReference(in, null);
         return ByteBuffer.wrap(in.bytes, from, in.at - from);
+    }
+
+    /**
+     * Returns whether any remaining value refers to an object that has a record of its own, or is one of the
+     * {@link ConstructorValues}, which may have captured such an object.
+     */
+    boolean refersToObjects(ByteInput in) {
+        boolean[] any = {false};
+        hasConstructorValue = false;
+        while (!in.atEnd() && !any[0]) {
+            skipReference(in, number -> any[0] = true);
+        }
+        return any[0] || hasConstructorValue;
     }
 
     private void skipReference(ByteInput in, @Nullable LongConsumer numbers) {
@@ -70,6 +86,7 @@ final class Scan {
             depth = 0;
             throw in.damaged("values nested too deep");
         }
+        hasConstructorValue |= type.name().equals(ConstructorValues.NAME);
         switch (type.kind()) {
             case ENUM -> in.count();
             case VALUE, NAMED -> fields(type, in, numbers);

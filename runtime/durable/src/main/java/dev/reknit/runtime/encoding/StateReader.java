@@ -3,6 +3,9 @@ package dev.reknit.runtime.encoding;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,13 +129,9 @@ public final class StateReader extends ByteInput {
         graph.outdated();
     }
 
-    /** Returns whether the remaining contents refer to an object that has a record of its own. */
+    /** Returns whether the remaining contents {@linkplain Scan#refersToObjects may depend on other objects}. */
     boolean refersToObjects() {
-        boolean[] any = {false};
-        for (ByteInput in = new ByteInput(bytes, at, end); !in.atEnd() && !any[0]; ) {
-            graph.stored().scan().skip('L', in, number -> any[0] = true);
-        }
-        return any[0];
+        return graph.stored().scan().refersToObjects(new ByteInput(bytes, at, end));
     }
 
     /** Returns whether the current object must exist before its own contents can be created. */
@@ -417,8 +416,30 @@ public final class StateReader extends ByteInput {
         return waiting;
     }
 
-    void waitHere() {
-        waiting = true;
+    /**
+     * Returns whether filling a collection must be deferred because of its comparator. Whatever the keys are, a
+     * comparator may read other parts of the state, such as a map of scores.
+     */
+    boolean mustWaitForComparator(Object collection) {
+        waiting |= !graph.late().isNow() && !atEnd() && hasComparator(collection);
+        return waiting;
+    }
+
+    private static boolean hasComparator(Object collection) {
+        return (collection instanceof SortedSet<?> set && set.comparator() != null)
+                || (collection instanceof SortedMap<?, ?> map && map.comparator() != null)
+                || (collection instanceof PriorityQueue<?> queue && queue.comparator() != null);
+    }
+
+    /**
+     * As {@link #mustWait}, for the changes of a map or set. Changes of other keys are applied at once, so that the
+     * comparators of deferred collections see them.
+     */
+    boolean mustWaitForChanges(Descriptor type) {
+        if (!graph.late().isNow()) {
+            graph.stored().scan().keys(type, true, new ByteInput(bytes, at, end), number -> waiting = true);
+        }
+        return waiting;
     }
 
     boolean takeWaiting() {
