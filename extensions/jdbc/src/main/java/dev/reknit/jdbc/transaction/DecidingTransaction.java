@@ -80,6 +80,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** The failure that caused the database to roll back earlier statements of this transaction, if any. */
     private @Nullable SQLException aborted;
 
+    private final TextSavepoints textSavepoints = new TextSavepoints();
     private @Nullable Dialect dialect;
 
     /** Whether the last accepted statement was DDL that causes an implicit commit. */
@@ -179,6 +180,24 @@ public abstract class DecidingTransaction implements OuterTransaction {
         }
         isExposed |= step == Step.EXPOSED;
         statements++;
+        if (!sql.isEmpty() && textSavepoints.read(sql, this::rollingBackTo) && unit != null) {
+            unit.setRollbackOnly("an SQL statement has rolled back its rows. Call Connection.rollback() instead,"
+                    + " or roll back through the transaction manager");
+        }
+    }
+
+    /**
+     * Notes a rollback to a savepoint. The unit cannot commit if the savepoint precedes one of its atomic calls.
+     *
+     * @param mark the progress of the unit at the savepoint; null if the savepoint is not of this connection
+     */
+    final void rollingBackTo(@Nullable UnitMark mark) {
+        AtomicUnit current = AtomicUnit.current();
+        mayHaveLostLocks = true;
+        if (mark != null && current != null && mark.isPassedBy(current)) {
+            current.setRollbackOnly("its transaction was rolled back to a savepoint before an atomic method, and"
+                    + " objects have no savepoints. Give that method a transaction of its own");
+        }
     }
 
     private void checkCommitsNoRows(CharSequence sql) throws SQLException {

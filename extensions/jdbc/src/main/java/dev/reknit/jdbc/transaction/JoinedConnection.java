@@ -171,15 +171,9 @@ public final class JoinedConnection implements InvocationHandler {
     }
 
     private void rollingBackTo(@Nullable UnitMark mark) {
-        AtomicUnit unit = AtomicUnit.current();
         JoinedTransaction transaction = live();
-        if (transaction == null) {
-            return;
-        }
-        transaction.mayHaveLostLocks = true;
-        if (mark != null && unit != null && mark.isPassedBy(unit)) {
-            unit.setRollbackOnly("its transaction was rolled back to a savepoint before an atomic method, and"
-                    + " objects have no savepoints. Give that method a transaction of its own");
+        if (transaction != null) {
+            transaction.rollingBackTo(mark);
         }
     }
 
@@ -196,16 +190,8 @@ public final class JoinedConnection implements InvocationHandler {
                     + " prepared. Prepare it within the method");
         } else {
             transaction.on(step, sql);
-            checkRollbacks(transaction, sql);
         }
         advance(step.isUpdate() ? Progress.UPDATED : Progress.USED);
-    }
-
-    private void checkRollbacks(JoinedTransaction transaction, CharSequence sql) {
-        if (!sql.isEmpty() && transaction.textSavepoints.read(sql, this::rollingBackTo)) {
-            Objects.requireNonNull(transaction.unit)
-                    .setRollbackOnly("an SQL statement has rolled back its rows. Call Connection.rollback() instead");
-        }
     }
 
     private void failed(SQLException failure) {

@@ -48,8 +48,6 @@ public final class JoinedTransaction extends DecidingTransaction {
     /** Whether a shared store writes its objects in this transaction. */
     boolean hasStoreWrites;
 
-    final TextSavepoints textSavepoints = new TextSavepoints();
-
     private boolean over;
 
     JoinedTransaction(TransactionSource source, JoinedConnection owner, Connection connection) throws SQLException {

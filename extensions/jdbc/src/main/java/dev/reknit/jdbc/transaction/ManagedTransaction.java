@@ -16,9 +16,11 @@ import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     private final TransactionManager manager;
     private final Transaction transaction;
     private final Map<TransactionSource, EnlistedBranch> branches = new LinkedHashMap<>(2);
+    private final Map<Savepoint, UnitMark> savepoints = new WeakHashMap<>(0);
 
     /**
      * Whether the application has begun this transaction and not yet ended it. The transaction of an atomic method is
@@ -67,10 +70,15 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     public Connection connection(TransactionSource of, JoinedConnection.Opener opener) throws SQLException {
         Connection connection = enlisted(of, opener);
         DecidingTransaction branch = isOf(of) ? this : branches.computeIfAbsent(of, this::newBranch);
-        return WatchedStatement.proxy(
-                Connection.class,
-                (self, method, given) ->
-                        WatchedStatement.forward(self, connection, method, given, branch::on, branch::failed));
+        return WatchedStatement.proxy(Connection.class, (self, method, given) -> {
+            Object result = WatchedStatement.forward(self, connection, method, given, branch::on, branch::failed);
+            if (result instanceof Savepoint set) {
+                savepoints.put(set, UnitMark.now());
+            } else if (given != null && method.getName().equals("rollback")) {
+                branch.rollingBackTo(savepoints.getOrDefault(given[0], UnitMark.OUTSIDE));
+            }
+            return result;
+        });
     }
 
     private EnlistedBranch newBranch(TransactionSource of) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -103,6 +104,26 @@ public class JakartaTransactionsTest {
         transactions.setRollbackOnly();
         assertThatThrownBy(transactions::commit).isInstanceOf(RollbackException.class);
         assertKept(11, 11);
+    }
+
+    @Test
+    void savepointsInSqlText_doNotSeparateRowsFromObjects() throws Exception {
+        JdbcTemplate sql = new JdbcTemplate(program.database);
+        transactions.begin();
+        program.pay(1);
+        sql.execute("savepoint later");
+        program.enter(100);
+        sql.execute("rollback to savepoint later");
+        transactions.commit();
+
+        transactions.begin();
+        sql.execute("savepoint early");
+        program.pay(2);
+        sql.execute("rollback to savepoint early");
+        assertThatThrownBy(transactions::commit)
+                .isInstanceOf(RollbackException.class)
+                .hasMessageContaining("no savepoints");
+        assertKept(1, 1);
     }
 
     @Test
