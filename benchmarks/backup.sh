@@ -16,7 +16,8 @@ cd "$(dirname "$0")/.."
 mvn -B -ntp -q package -DskipTests -Dinvoker.skip -pl benchmarks,cli -am
 if [ $# -eq 0 ]; then
     rm -rf benchmarks/target/sources
-    git archive --prefix=sources/ HEAD | tar -x -C benchmarks/target
+    # Test resources include stores, which a backup rejects once the benchmark has changed their bytes.
+    git archive --prefix=sources/ HEAD -- . ':!*/src/test/resources/*' | tar -x -C benchmarks/target
     folders=("$(java -XshowSettings:properties -version 2>&1 | sed -n 's/.*java.home = //p')" target/sources)
 fi
 cd benchmarks

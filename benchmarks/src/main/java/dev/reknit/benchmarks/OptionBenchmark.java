@@ -8,12 +8,16 @@ import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.metrics.Metrics;
+import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
 
 /** A successful call with a feature that has a cost for every call. */
+// On one core, the JIT compiler needs several seconds for these long paths.
+@Warmup(iterations = 20, time = 500, timeUnit = TimeUnit.MILLISECONDS)
 public class OptionBenchmark extends SiteBenchmark {
     private static final Listener FOLLOWER = new Listener() {
         @Override

@@ -14,7 +14,7 @@ import java.util.List;
  * ReknitTelemetry.with(openTelemetry).start();
  * }</pre>
  *
- * <p>A call whose first attempt succeeds has no spans. It costs 0.2 µs more.
+ * <p>A call whose first attempt succeeds has no spans. It is still slower, because its attempt is published.
  */
 public final class ReknitTelemetry implements AutoCloseable {
     private final List<Runnable> endings;

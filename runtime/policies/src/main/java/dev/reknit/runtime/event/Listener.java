@@ -11,7 +11,7 @@ public interface Listener {
     void on(Event event);
 
     /**
-     * Returns whether to publish the start and end of each attempt, which adds 0.2 µs to every guarded call. Called
+     * Returns whether to publish the start and end of each attempt, which slows down every guarded call. Called
      * once, when the listener is added. The default is false.
      */
     default boolean followsAttempts() {

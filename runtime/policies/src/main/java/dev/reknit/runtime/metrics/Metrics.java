@@ -115,7 +115,7 @@ public final class Metrics {
         return counting;
     }
 
-    /** Sets whether every call is timed, at 0.2 µs each, instead of a sample. Applies while successes are counted. */
+    /** Sets whether every call is timed, which is slower than a sample. Applies while successes are counted. */
     public synchronized void timeEveryCall(boolean on) {
         timesAll = on;
         for (WeakReference<MeterSet> each : sets) {
