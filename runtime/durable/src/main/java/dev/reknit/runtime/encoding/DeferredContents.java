@@ -16,10 +16,10 @@ import java.util.function.IntPredicate;
 
 /**
  * Defers filling the collections that call {@code hashCode} or a comparator on their keys: maps and sets whose keys are
- * objects, and all collections with a comparator. Changes to such collections are deferred too. The collections are filled after everything else is loaded,
- * starting with the collections that another collection's keys refer to. If the collections refer to each other, some
- * key is inevitably hashed before it is complete. So at the end, the collections that cannot find their keys are
- * refilled.
+ * objects, and all collections with a comparator. Changes with such keys are deferred too. The collections are filled
+ * after everything else is loaded, starting with the collections that another collection's keys refer to. If the
+ * collections refer to each other, some key is inevitably hashed before it is complete. So at the end, the collections
+ * that cannot find their keys are refilled.
  */
 final class DeferredContents {
     private static final int MAX_PASSES = 10;
