@@ -528,7 +528,17 @@ class ArchitectureTest {
 
     @Test
     void packagesOfTheWeaver_areLayers() {
-        String[] innermostFirst = {"model", "check", "select|report", "rewrite|loaded"};
+        String[] innermostFirst = {
+            "model",
+            "check",
+            "check.state",
+            "check.replay",
+            "check.workflow",
+            "check.policy",
+            "check.registry",
+            "select|report",
+            "rewrite|loaded"
+        };
         for (int inner = 0; inner < innermostFirst.length; inner++) {
             for (int outer = inner + 1; outer < innermostFirst.length; outer++) {
                 noClasses()

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.check;
 
 /** Validates one type of annotation. */
-interface Check {
+public interface Check {
     /** Validates one use of the annotation, and adds every problem found. */
     void check(Subject subject, Problems problems);
 }

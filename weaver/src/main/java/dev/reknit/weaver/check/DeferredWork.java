@@ -81,7 +81,7 @@ public final class DeferredWork {
      * Warns of methods in a pool's interface that return deferred work, because a failure of that work causes no
      * failover.
      */
-    static void warnOfPool(Subject at, Problems problems, Type declared) {
+    public static void warnOfPool(Subject at, Problems problems, Type declared) {
         ClassModel type = declared.getSort() == Type.OBJECT
                 ? at.index().find(declared.getInternalName()).orElse(null)
                 : null;

@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Type;
 
 /** Formats values and signatures for messages. */
-final class Display {
+public final class Display {
     private Display() {}
 
     /** Formats an attribute's value as in source code, but with fully qualified class names. */
-    static String value(Object value) {
+    public static String value(Object value) {
         if (value instanceof String text) {
             return '"' + text + '"';
         }
@@ -30,7 +30,7 @@ final class Display {
     }
 
     /** A method's declaration with simple names: {@code static Price cached(String, Throwable)}. */
-    static String signature(boolean isStatic, Type result, String name, Type... parameters) {
+    public static String signature(boolean isStatic, Type result, String name, Type... parameters) {
         return (isStatic ? "static " : "")
                 + simple(result)
                 + Arrays.stream(parameters)
@@ -39,7 +39,7 @@ final class Display {
     }
 
     /** Formats the declarations of the given methods. */
-    static String signatures(Collection<MethodModel> methods) {
+    public static String signatures(Collection<MethodModel> methods) {
         return methods.stream()
                 .map(each -> signature(each.isStatic(), each.result(), each.name(), each.parameters()))
                 .collect(Collectors.joining(", "));
@@ -52,7 +52,7 @@ final class Display {
     }
 
     /** Converts an internal class name to a name with dots. */
-    static String dotted(String internalName) {
+    public static String dotted(String internalName) {
         return internalName.replace('/', '.');
     }
 }

@@ -15,7 +15,7 @@ import net.bytebuddy.jar.asm.Type;
  * Checks a pair of attributes that select a policy's failures: one includes exception types, and the other excludes
  * them and takes precedence. Defaults are always valid, so only explicit values are checked.
  */
-final class FailureLists {
+public final class FailureLists {
     /** The interfaces that identify a class as compiled from a language without checked exceptions. */
     private static final Set<String> UNDECLARED_INTERFACES = Set.of("groovy/lang/GroovyObject");
 
@@ -33,7 +33,7 @@ final class FailureLists {
     private final String on;
     private final String except;
 
-    FailureLists(Subject at, Problems problems, String on, String except) {
+    public FailureLists(Subject at, Problems problems, String on, String except) {
         this.at = at;
         this.problems = problems;
         this.on = on;
@@ -44,7 +44,7 @@ final class FailureLists {
      * Returns whether the policy can ever act on a failure of the given class or of a subclass. Returns false only if
      * the policy certainly cannot.
      */
-    boolean mayApplyTo(String failure) {
+    public boolean mayApplyTo(String failure) {
         Types types = at.types();
         for (Type each : values().types(except)) {
             if (types.is(failure, each.getInternalName())) {
@@ -60,7 +60,7 @@ final class FailureLists {
     }
 
     /** Rejects an empty list, with which the policy would never apply. */
-    void checkNotEmpty() {
+    public void checkNotEmpty() {
         if (values().isWritten(on) && values().types(on).isEmpty()) {
             problems.error(
                     at.declaration(),
@@ -72,7 +72,7 @@ final class FailureLists {
     }
 
     /** Reports types that are in both lists, that have no effect, or that look like a wrong import. */
-    void checkContradictions() {
+    public void checkContradictions() {
         if (problems.wantsHints()) {
             Namesakes.warn(at, problems, on);
             Namesakes.warn(at, problems, except);
@@ -118,7 +118,7 @@ final class FailureLists {
      * Warns if the method has a timeout but neither list covers the timeout exception, so that a hang would not count
      * as a failure.
      */
-    void checkTimeouts() {
+    public void checkTimeouts() {
         if (values().isWritten(on) && at.hasPolicy(TIMEOUT) && !covers(on) && !covers(except)) {
             problems.warning(
                     at.declaration(),
@@ -158,7 +158,7 @@ final class FailureLists {
      * Warns of listed checked exceptions that the method does not declare. Skips class-level annotations, whose lists
      * serve all methods, and asynchronous methods, whose stages may fail with anything.
      */
-    void checkOccurrence(Collection<MethodModel> run) {
+    public void checkOccurrence(Collection<MethodModel> run) {
         MethodModel method = at.guarded();
         if (!problems.wantsHints()
                 || !at.isOwn()

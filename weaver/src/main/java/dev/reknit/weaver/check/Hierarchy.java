@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * A class with its superclasses and interfaces. Resolves the member names in annotations, in the same order as the
  * runtime. Not thread-safe.
  */
-final class Hierarchy {
+public final class Hierarchy {
     private final Map<String, ClassModel> types = new LinkedHashMap<>();
     private final List<ClassModel> classes = new ArrayList<>();
     private boolean isComplete = true;
     private @Nullable Map<String, Map<String, TypeUse>> arguments;
 
-    Hierarchy(ClassModel type, ClassIndex index) {
+    public Hierarchy(ClassModel type, ClassIndex index) {
         ClassModel next = type;
         while (next != null && types.putIfAbsent(next.name(), next) == null) { // a damaged class may extend itself
             classes.add(next);
@@ -61,20 +61,20 @@ final class Hierarchy {
      *
      * @param owner the internal name of the class
      */
-    record Located(String owner, MethodModel method) {}
+    public record Located(String owner, MethodModel method) {}
 
     /** Returns the internal names of all types found in the hierarchy, classes before interfaces. */
-    Stream<String> names() {
+    public Stream<String> names() {
         return types.keySet().stream();
     }
 
     /** The class and its superclasses. */
-    List<ClassModel> classes() {
+    public List<ClassModel> classes() {
         return classes;
     }
 
     /** Whether every supertype was found. If not, a member that was not found may still exist. */
-    boolean isComplete() {
+    public boolean isComplete() {
         return isComplete;
     }
 
@@ -82,7 +82,7 @@ final class Hierarchy {
      * Returns the methods with a name, nearest first and without overridden ones. The type variables of supertypes are
      * replaced by this class's type arguments.
      */
-    List<Located> methods(String name) {
+    public List<Located> methods(String name) {
         Map<String, Located> found = new LinkedHashMap<>();
         for (ClassModel type : types.values()) {
             for (MethodModel declared : type.methods()) {
@@ -98,7 +98,7 @@ final class Hierarchy {
     }
 
     /** Returns a method of a supertype with the type arguments of this class. */
-    MethodModel inherited(ClassModel owner, MethodModel declared) {
+    public MethodModel inherited(ClassModel owner, MethodModel declared) {
         Map<String, TypeUse> variables = arguments().getOrDefault(owner.name(), Map.of());
         if (variables.isEmpty() || declared.signature() == null) {
             return declared;
@@ -141,12 +141,12 @@ final class Hierarchy {
     }
 
     /** Returns the message for an unknown method name, with a spelling suggestion. */
-    String unknownMethod(String name, String excluded) {
+    public String unknownMethod(String name, String excluded) {
         return unknown("no method of that name", name, methodNames().filter(each -> !each.equals(excluded)));
     }
 
     /** Like {@link #unknownMethod}, for a field or a getter. */
-    String unknownSource(String name, String excluded) {
+    public String unknownSource(String name, String excluded) {
         Stream<String> fields =
                 types.values().stream().flatMap(each -> each.fields().stream()).map(FieldModel::name);
         Stream<String> getters = types.values().stream()

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * the operand stack, so it identifies a receiver only if the receiver is loaded directly from a field or a local
  * variable.
  */
-final class MemberAccesses extends MethodVisitor {
+public final class MemberAccesses extends MethodVisitor {
     private final List<Access> accesses = new ArrayList<>();
     private final NavigableMap<Integer, Object> origins = new TreeMap<>();
     private final Map<Label, Integer> heights = new HashMap<>();
@@ -35,39 +35,37 @@ final class MemberAccesses extends MethodVisitor {
     private int height;
 
     /** One instruction that names a member. A lambda or method reference has the opcode {@code INVOKEDYNAMIC}. */
-    static final class Access {
+    public static final class Access {
         final int opcode;
-        final Use use;
+        public final Use use;
 
         /** The exception types caught by the enclosing handlers, excluding finally blocks. */
-        final List<String> caught = new ArrayList<>();
+        public final List<String> caught = new ArrayList<>();
 
         /**
          * The source of the instruction's first operand, which is usually the receiver: an {@code Access}, or the
          * number of a local variable.
          */
-        @Nullable
-        Object origin;
+        public @Nullable Object origin;
 
         /** Whether no branch precedes this instruction. */
         boolean unconditional;
 
-        boolean resultUsed;
+        public boolean resultUsed;
 
         /** The next access in the same method. */
-        @Nullable
-        Access next;
+        public @Nullable Access next;
 
         private Access(int opcode, Use use) {
             this.opcode = opcode;
             this.use = use;
         }
 
-        boolean isLambda() {
+        public boolean isLambda() {
             return opcode == Opcodes.INVOKEDYNAMIC;
         }
 
-        boolean isWrite() {
+        public boolean isWrite() {
             return opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC;
         }
     }
@@ -79,7 +77,7 @@ final class MemberAccesses extends MethodVisitor {
     }
 
     /** Returns the accesses of each method of a class, by name and descriptor. */
-    static Map<String, List<Access>> of(String type, ClassIndex index) {
+    public static Map<String, List<Access>> of(String type, ClassIndex index) {
         Map<String, List<Access>> methods = new HashMap<>();
         CodeUses.read(index, type, member -> {
             MemberAccesses visitor = new MemberAccesses();

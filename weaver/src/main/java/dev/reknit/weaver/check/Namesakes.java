@@ -45,16 +45,18 @@ public final class Namesakes {
     /**
      * Warns if a fallback method takes the look-alike, and none takes Reknit's exception.
      *
+     * @param attribute the attribute that names the fallback methods
      * @param taken the failure types that the fallback methods take
      */
-    static void warnOfParameters(FailureLists failures, Subject at, Problems problems, List<Type> taken) {
-        String name = at.annotation().text(FallbackMethods.ATTRIBUTE);
+    public static void warnOfParameters(
+            FailureLists failures, Subject at, Problems problems, String attribute, List<Type> taken) {
+        String name = at.annotation().text(attribute);
         for (Type each : taken) {
             String policy = policyMissed(at, taken, each);
             if (policy != null && failures.mayApplyTo(ours(policy).getInternalName())) {
                 problems.warning(
                         at,
-                        FallbackMethods.ATTRIBUTE,
+                        attribute,
                         name,
                         "takes " + each.getClassName() + ", which is not what @" + policy + " throws; let it take "
                                 + ours(policy).getClassName() + ", or add another " + name + " if both are meant");

@@ -4,14 +4,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Finds the calls by which a method hands work to other threads. */
-final class OtherThreads {
+public final class OtherThreads {
     private static final Set<String> OF_STAGES = Set.of("runAsync", "supplyAsync");
     private static final Set<String> OF_EXECUTORS = Set.of("execute", "submit", "invokeAll", "invokeAny");
 
     private OtherThreads() {}
 
     /** Returns a description of each call in the subject's method that hands work to other threads. */
-    static Set<String> calls(Subject subject) {
+    public static Set<String> calls(Subject subject) {
         Set<String> calls = new TreeSet<>();
         Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
             if (isForOthers(owner, name)) {

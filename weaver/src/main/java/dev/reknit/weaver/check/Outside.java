@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Finds the external resources that a method uses, judging by its calls into the JDK. */
-final class Outside {
+public final class Outside {
     /** The name prefixes of JDK classes that use an external resource, with a description of it. */
     private static final Map<String, String> PLACES = Map.of(
             "java/nio/file/Files", "files",
@@ -35,14 +35,14 @@ final class Outside {
     private Outside() {}
 
     /** Returns the external resources that a method uses, such as "files". */
-    static Set<String> places(Subject subject) {
+    public static Set<String> places(Subject subject) {
         Set<String> places = new TreeSet<>();
         Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> places.add(place(owner, name)));
         places.remove("");
         return places;
     }
 
-    static String place(String owner, String name) {
+    public static String place(String owner, String name) {
         if ((owner.equals("java/io/File") && OF_NAME.contains(name)) || HARMLESS.contains(owner)) {
             return "";
         }

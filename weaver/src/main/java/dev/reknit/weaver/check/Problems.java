@@ -26,7 +26,7 @@ public final class Problems {
      * Returns whether hints are wanted. Hints are the warnings about call policies that only builds and the weave
      * report show. If they are not wanted, a check may skip searching for hints, but must still search for errors.
      */
-    boolean wantsHints() {
+    public boolean wantsHints() {
         return hints;
     }
 
@@ -41,7 +41,7 @@ public final class Problems {
     }
 
     /** Adds an error about a value that is out of range. */
-    void error(Subject at, Violation violation) {
+    public void error(Subject at, Violation violation) {
         add(
                 Problem.Severity.ERROR,
                 null,

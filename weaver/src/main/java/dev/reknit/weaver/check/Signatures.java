@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Reads generic signatures (Java Virtual Machine Specification, section 4.7.9.1). If a signature is missing or
  * malformed, the types of the descriptor are used.
  */
-final class Signatures {
+public final class Signatures {
     /** The maximum nesting depth: the JVM's limit for array dimensions, and far more than real type arguments need. */
     private static final int DEEPEST = 255;
 
@@ -33,9 +33,9 @@ final class Signatures {
      * @param variables the names of its type variables
      * @param supertypes its superclass and interfaces
      */
-    record Declaration(List<String> variables, List<TypeUse.Named> supertypes) {
+    public record Declaration(List<String> variables, List<TypeUse.Named> supertypes) {
         /** Returns the type arguments of a type use, keyed by the name of their type variable; empty for a raw type. */
-        Map<String, TypeUse> arguments(TypeUse.Named use) {
+        public Map<String, TypeUse> arguments(TypeUse.Named use) {
             if (use.arguments().size() != variables.size()) {
                 return Map.of();
             }
@@ -47,7 +47,7 @@ final class Signatures {
         }
     }
 
-    static Declaration of(ClassModel type) {
+    public static Declaration of(ClassModel type) {
         if (type.signature() != null) {
             try {
                 return new Signatures(type.signature()).declaration();
@@ -65,11 +65,11 @@ final class Signatures {
         return new Declaration(List.of(), supertypes);
     }
 
-    static TypeUse of(FieldModel field) {
+    public static TypeUse of(FieldModel field) {
         return type(field.signature(), Type.getType(field.descriptor()));
     }
 
-    static TypeUse result(MethodModel method) {
+    public static TypeUse result(MethodModel method) {
         String signature = method.signature();
         return type(signature == null ? null : signature.substring(signature.indexOf(')') + 1), method.result());
     }
@@ -78,7 +78,7 @@ final class Signatures {
      * Returns the result type as declared in the source. For a suspend function, this is the {@code T} of its
      * {@code Continuation<? super T>} parameter.
      */
-    static TypeUse sourceResult(MethodModel method) {
+    public static TypeUse sourceResult(MethodModel method) {
         if (!method.isSuspend()) {
             return result(method);
         }
@@ -96,14 +96,14 @@ final class Signatures {
     }
 
     /** Returns whether a method is {@code void}, or a suspend function that returns {@code Unit}. */
-    static boolean hasNoResult(MethodModel method) {
+    public static boolean hasNoResult(MethodModel method) {
         return method.result().getSort() == Type.VOID
                 || (method.isSuspend()
                         && sourceResult(method) instanceof TypeUse.Named named
                         && named.name().equals("kotlin/Unit"));
     }
 
-    static List<TypeUse> parameters(MethodModel method) {
+    public static List<TypeUse> parameters(MethodModel method) {
         List<TypeUse> erased = new ArrayList<>();
         for (Type each : method.parameters()) {
             erased.add(TypeUse.of(each));

@@ -25,6 +25,7 @@ public record Subject(
         @Nullable FieldModel field,
         AnnotationValues annotation,
         ClassIndex index) {
+    private static final String ATOMIC = "Ldev/reknit/Atomic;";
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
     private static final String JOURNALED = "Ldev/reknit/Journaled;";
 
@@ -34,7 +35,7 @@ public record Subject(
     }
 
     /** Whether the annotation is declared on the member itself, rather than on its class or in a rule. */
-    boolean isOwn() {
+    public boolean isOwn() {
         return method == null
                 || method.annotation(annotation.written().descriptor()).isPresent();
     }
@@ -43,7 +44,7 @@ public record Subject(
      * Returns the subject for the place where the annotation is declared. Problems that concern only the annotation's
      * values are reported there, once for all the methods that inherit the annotation.
      */
-    Subject declaration() {
+    public Subject declaration() {
         Declarations.Found found = method == null || isOwn()
                 ? null
                 : new Declarations(type, index)
@@ -55,52 +56,47 @@ public record Subject(
     }
 
     /** Whether the changes of a failed attempt are rolled back. */
-    boolean isCheckpointed() {
+    public boolean isCheckpointed() {
         return method != null
                 && !method.isSuspend()
                 && (method.annotation(CHECKPOINTED).isPresent()
                         || method.annotation(JOURNALED).isPresent()
-                        || method.annotation(AtomicCheck.ANNOTATION).isPresent()
+                        || method.annotation(ATOMIC).isPresent()
                         || (!method.isStatic()
                                 && !method.has(Opcodes.ACC_PRIVATE)
                                 && index.annotation(type, CHECKPOINTED).isPresent()));
     }
 
     /** Returns the name of the annotation that causes the rollback, for messages. */
-    String checkpointing() {
-        return method != null && method.annotation(AtomicCheck.ANNOTATION).isPresent() ? "@Atomic" : "@Checkpointed";
+    public String checkpointing() {
+        return method != null && method.annotation(ATOMIC).isPresent() ? "@Atomic" : "@Checkpointed";
     }
 
     /** Whether an annotation with this descriptor applies to the method. */
-    boolean hasPolicy(String descriptor) {
+    public boolean hasPolicy(String descriptor) {
         return method != null
                 && new Declarations(type, index).find(method, descriptor).isPresent();
     }
 
     /** Returns whether an annotation applies to the method and sets an attribute to the given value. */
-    boolean declares(String descriptor, String attribute, Object value) {
+    public boolean declares(String descriptor, String attribute, Object value) {
         Declarations declarations = new Declarations(type, index);
         Declarations.Found found = declarations.find(guarded(), descriptor).orElse(declarations.onClass(descriptor));
         return found != null && value.equals(found.annotation().values().get(attribute));
     }
 
     /** Returns the guarded method. Must not be called for an annotation on a field or a class. */
-    MethodModel guarded() {
+    public MethodModel guarded() {
         return Objects.requireNonNull(method, "not on a method");
     }
 
     /** The class with its supertypes. */
-    Hierarchy hierarchy() {
+    public Hierarchy hierarchy() {
         return new Hierarchy(type, index);
     }
 
     /** Returns the lookup for types. */
-    Types types() {
+    public Types types() {
         return new Types(index);
-    }
-
-    /** Returns whether the method is a workflow step, or the undo method of a step. */
-    boolean isStep() {
-        return method != null && new RecordedMethods(type, index).step(method) != null;
     }
 }

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 
 /**
  * Finds the other durable objects that a journaled method uses. It traverses the method and the methods that it calls
- * in its own class and nest, including lambdas; {@link StaticInputs} searches further.
+ * in its own class and nest, including lambdas; {@code StaticInputs} searches further.
  */
-final class Surroundings {
+public final class Surroundings {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
     private static final String KEY = "Ldev/reknit/Key;";
     private static final PlatformCalls NOBODY = (owner, name, descriptor) -> {};
@@ -32,7 +32,7 @@ final class Surroundings {
 
     /** Receives calls of JDK methods. */
     @FunctionalInterface
-    interface PlatformCalls {
+    public interface PlatformCalls {
         void called(String owner, String name, String descriptor);
     }
 
@@ -47,14 +47,14 @@ final class Surroundings {
     }
 
     /** Enumerates the fields that the subject's method uses, directly or through calls within its class and nest. */
-    static void forEachField(Subject subject, Consumer<FieldModel> to) {
+    public static void forEachField(Subject subject, Consumer<FieldModel> to) {
         new Surroundings(subject, NOBODY, to).walk();
     }
 
     /**
      * Enumerates the JDK methods that the subject's method calls, directly or through calls within its class and nest.
      */
-    static void forEachCallOfPlatform(Subject subject, PlatformCalls to) {
+    public static void forEachCallOfPlatform(Subject subject, PlatformCalls to) {
         new Surroundings(subject, to, field -> {}).walk();
     }
 
@@ -62,7 +62,7 @@ final class Surroundings {
      * Returns the subject's method and those that it calls within its class and nest, as names with descriptors, by
      * class.
      */
-    static Map<String, Set<String>> methods(Subject subject) {
+    public static Map<String, Set<String>> methods(Subject subject) {
         Surroundings of = new Surroundings(subject, NOBODY, field -> {});
         of.walk();
         Map<String, Set<String>> methods = new HashMap<>();
@@ -72,7 +72,7 @@ final class Surroundings {
     }
 
     /** Warns of the other durable objects that the subject's journaled method uses. */
-    static void check(Subject subject, Problems problems) {
+    public static void check(Subject subject, Problems problems) {
         Surroundings of = new Surroundings(subject, NOBODY, field -> {});
         of.walk();
         of.found.forEach((message, code) -> problems.warning(code, subject, message));
@@ -163,7 +163,7 @@ final class Surroundings {
         return nested < 0 ? name : name.substring(0, nested);
     }
 
-    static String simpleName(String name) {
+    public static String simpleName(String name) {
         return name.substring(Math.max(name.lastIndexOf('/'), name.lastIndexOf('$')) + 1);
     }
 }

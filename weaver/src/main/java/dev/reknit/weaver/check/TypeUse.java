@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Type;
 
 /** A type as it appears in a generic signature or a descriptor. Immutable. */
-sealed interface TypeUse {
+public sealed interface TypeUse {
     /** An unknown type: a wildcard without an upper bound, or a raw type's argument. */
     TypeUse UNKNOWN = new Unknown();
 

@@ -10,7 +10,7 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /** Answers questions about types without loading them. If a class is not found, its use is assumed to be valid. */
-record Types(ClassIndex index) {
+public record Types(ClassIndex index) {
     private static final Map<String, Integer> PRIMITIVES = Map.of(
             "java/lang/Boolean", Type.BOOLEAN,
             "java/lang/Character", Type.CHAR,
@@ -38,7 +38,7 @@ record Types(ClassIndex index) {
      * Returns whether a parameter may accept a value, allowing boxing and widening. Returns false only if the parameter
      * certainly cannot.
      */
-    boolean takes(TypeUse parameter, TypeUse value) {
+    public boolean takes(TypeUse parameter, TypeUse value) {
         int primitive = primitive(value);
         if (parameter instanceof TypeUse.Primitive wanted) {
             int sort = wanted.type().getSort();
@@ -54,7 +54,7 @@ record Types(ClassIndex index) {
      * Whether a substitute value may be returned as a result type. Like {@link #takes}, but without widening, because
      * the woven method unboxes exactly its own type.
      */
-    boolean returns(TypeUse result, TypeUse value) {
+    public boolean returns(TypeUse result, TypeUse value) {
         if (result instanceof TypeUse.Primitive wanted) {
             return value instanceof TypeUse.Variable
                     || value instanceof TypeUse.Unknown
@@ -93,7 +93,7 @@ record Types(ClassIndex index) {
     }
 
     /** Returns the wrapper class of a primitive type, and any other type unchanged. */
-    static TypeUse boxed(TypeUse use) {
+    public static TypeUse boxed(TypeUse use) {
         return use instanceof TypeUse.Primitive primitive ? new TypeUse.Named(boxedName(primitive), List.of()) : use;
     }
 
@@ -107,12 +107,12 @@ record Types(ClassIndex index) {
     }
 
     /** Returns whether a class may be the same as another class, or a subtype of it. */
-    boolean mayBe(String name, String of) {
+    public boolean mayBe(String name, String of) {
         return index.isSubtype(name, of).orElse(true);
     }
 
     /** Whether a class is known to be one of several others, or a subtype of one. */
-    boolean isAny(String name, List<String> others) {
+    public boolean isAny(String name, List<String> others) {
         Class<?> platform = RawClassFile.isPlatform(name) ? platform(name) : null;
         for (String each : others) {
             Class<?> other = platform == null ? null : platform(each);
@@ -136,7 +136,7 @@ record Types(ClassIndex index) {
     }
 
     /** Returns whether a class is known to be the same as another class, or a subtype of it. */
-    boolean is(String name, String of) {
+    public boolean is(String name, String of) {
         return index.isSubtype(name, of).orElse(false);
     }
 
@@ -149,7 +149,7 @@ record Types(ClassIndex index) {
      * Returns the first type argument of a type when viewed as one of its supertypes: {@code Mirror} for
      * {@code MirrorList} as {@code Iterable}.
      */
-    TypeUse argument(TypeUse use, String supertype) {
+    public TypeUse argument(TypeUse use, String supertype) {
         return argument(use, supertype, MAX_SUPERTYPES);
     }
 

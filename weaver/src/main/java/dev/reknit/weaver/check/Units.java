@@ -5,14 +5,14 @@ import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
 
 /** Checks attributes that specify a time unit. */
-final class Units {
+public final class Units {
     private Units() {}
 
     /**
      * Warns if a unit is set but none of the amounts that use it is set, because the unit then silently rescales their
      * default values.
      */
-    static void warn(Subject subject, Problems problems, String unit, List<String> amounts) {
+    public static void warn(Subject subject, Problems problems, String unit, List<String> amounts) {
         AnnotationValues values = subject.annotation();
         if (values.isWritten(unit) && !isAnyWritten(values, amounts)) {
             String amount = amounts.get(0);

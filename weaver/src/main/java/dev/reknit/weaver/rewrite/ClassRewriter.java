@@ -1,6 +1,6 @@
 package dev.reknit.weaver.rewrite;
 
-import dev.reknit.weaver.check.JournalChoice;
+import dev.reknit.weaver.check.replay.JournalChoice;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;

@@ -1,9 +1,9 @@
 package dev.reknit.weaver.rules;
 
-import dev.reknit.weaver.check.Checks;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;

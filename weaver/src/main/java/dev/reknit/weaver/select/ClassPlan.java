@@ -1,7 +1,7 @@
 package dev.reknit.weaver.select;
 
-import dev.reknit.weaver.check.JournalChoice;
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.replay.JournalChoice;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;

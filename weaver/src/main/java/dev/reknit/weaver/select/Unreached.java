@@ -1,10 +1,10 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.config.UnreachedDurations;
-import dev.reknit.weaver.check.PolicyValues;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.policy.PolicyValues;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;

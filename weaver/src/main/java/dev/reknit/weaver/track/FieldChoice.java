@@ -2,7 +2,7 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
-import dev.reknit.weaver.check.State;
+import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;

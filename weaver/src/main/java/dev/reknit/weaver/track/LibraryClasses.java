@@ -1,8 +1,8 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.check.LibraryTransients;
-import dev.reknit.weaver.check.State;
-import dev.reknit.weaver.check.StateTypes;
+import dev.reknit.weaver.check.state.LibraryTransients;
+import dev.reknit.weaver.check.state.State;
+import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.encoding.StateCodec;
-import dev.reknit.weaver.check.LibraryTransients;
 import dev.reknit.weaver.check.Problem.Severity;
+import dev.reknit.weaver.check.state.LibraryTransients;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;

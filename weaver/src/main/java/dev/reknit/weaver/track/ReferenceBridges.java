@@ -1,6 +1,6 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.check.State;
+import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.check.Initializer;
-import dev.reknit.weaver.check.TransientInitializers;
+import dev.reknit.weaver.check.state.Initializer;
+import dev.reknit.weaver.check.state.TransientInitializers;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;

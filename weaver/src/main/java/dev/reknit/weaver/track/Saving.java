@@ -1,8 +1,8 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.check.Problem;
-import dev.reknit.weaver.check.RecordedMethods;
-import dev.reknit.weaver.check.StateTypes;
+import dev.reknit.weaver.check.state.StateTypes;
+import dev.reknit.weaver.check.workflow.RecordedMethods;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;

@@ -1,6 +1,6 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.check.StateTypes;
+import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;

@@ -2,7 +2,7 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
-import dev.reknit.weaver.check.StateTypes;
+import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Finds the annotations that an application may write, be they in a directory or in a jar. */
-final class Annotations {
+public final class Annotations {
     private Annotations() {}
 
-    static Set<String> inPackage(String name) throws Exception {
+    public static Set<String> inPackage(String name) throws Exception {
         URI place =
                 Retry.class.getProtectionDomain().getCodeSource().getLocation().toURI();
         Path at = Path.of(place);

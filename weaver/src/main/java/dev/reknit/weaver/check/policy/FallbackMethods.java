@@ -1,0 +1,216 @@
+package dev.reknit.weaver.check.policy;
+
+import dev.reknit.weaver.check.Display;
+import dev.reknit.weaver.check.FailureLists;
+import dev.reknit.weaver.check.Hierarchy;
+import dev.reknit.weaver.check.Hierarchy.Located;
+import dev.reknit.weaver.check.Namesakes;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Types;
+import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.Declarations;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
+
+/** Validates the method that {@link dev.reknit.Fallback#fallbackMethod()} names. */
+final class FallbackMethods {
+    private static final String ATTRIBUTE = "fallbackMethod";
+    private static final Type THROWABLE = Type.getObjectType("java/lang/Throwable");
+
+    private final Subject at;
+    private final Problems problems;
+    private final FailureLists failures;
+    private final Types types;
+    private final Hierarchy hierarchy;
+    private final String name;
+
+    FallbackMethods(Subject at, Problems problems, FailureLists failures) {
+        this.at = at;
+        this.problems = problems;
+        this.failures = failures;
+        this.types = at.types();
+        this.hierarchy = at.hierarchy();
+        this.name = at.annotation().text(ATTRIBUTE);
+    }
+
+    void check() {
+        MethodModel method = at.guarded();
+        List<Located> named = hierarchy.methods(name);
+        List<MethodModel> fitting = fitting(named, method);
+        if (!fitting.isEmpty()) {
+            for (MethodModel each : fitting) {
+                check(each);
+            }
+            warnOfNamesakes(fitting);
+            checkCycle();
+        } else if (!named.isEmpty()) {
+            error(
+                    allowed(),
+                    "has the wrong signature: found "
+                            + Display.signatures(
+                                    named.stream().map(Located::method).toList()));
+        } else if (hierarchy.isComplete()) {
+            error(allowed(), hierarchy.unknownMethod(name, method.name()));
+        }
+    }
+
+    private List<MethodModel> fitting(List<Located> named, MethodModel method) {
+        List<MethodModel> fitting = new ArrayList<>();
+        for (Located each : named) {
+            if (takes(each.method(), method)) {
+                fitting.add(each.method());
+            }
+        }
+        if (fitting.isEmpty()) {
+            for (Located each : named) {
+                if (takesOnlyFailure(each.method())) {
+                    fitting.add(each.method());
+                }
+            }
+        }
+        return fitting;
+    }
+
+    private boolean takesOnlyFailure(MethodModel fallback) {
+        Type[] taken = parameters(fallback);
+        return taken.length == 1 && isFailure(taken[0]);
+    }
+
+    private boolean isFailure(Type type) {
+        return type.getSort() == Type.OBJECT && types.mayBe(type.getInternalName(), THROWABLE.getInternalName());
+    }
+
+    /** Returns the failure type that a matching fallback takes; null if it has no failure parameter. */
+    private @Nullable Type failure(MethodModel fallback) {
+        Type[] taken = parameters(fallback);
+        return Arrays.equals(taken, parameters(at.guarded())) ? null : taken[taken.length - 1];
+    }
+
+    /** Whether a fallback takes the method's parameters, optionally followed by the failure. */
+    private boolean takes(MethodModel fallback, MethodModel method) {
+        Type[] wanted = parameters(method);
+        Type[] taken = parameters(fallback);
+        boolean withFailure = taken.length == wanted.length + 1 && isFailure(taken[wanted.length]);
+        return (withFailure || taken.length == wanted.length)
+                && Arrays.equals(Arrays.copyOf(taken, wanted.length), wanted);
+    }
+
+    /**
+     * Returns the parameters to compare. The fallback of a suspend function need not be a suspend function itself, so
+     * the continuation parameter is omitted.
+     */
+    private Type[] parameters(MethodModel method) {
+        Type[] all = method.parameters();
+        return at.guarded().isSuspend() && method.isSuspend() ? Arrays.copyOf(all, all.length - 1) : all;
+    }
+
+    private void check(MethodModel fallback) {
+        MethodModel method = at.guarded();
+        if (fallback.name().equals(method.name()) && fallback.descriptor().equals(method.descriptor())) {
+            error(
+                    allowed(),
+                    "is the guarded method itself"
+                            + (at.isOwn()
+                                    ? "; name another"
+                                    : "; make it private, so that the annotation of the class does not"
+                                            + " apply to it"));
+            return;
+        }
+        StandIn.check(at, problems, ATTRIBUTE, fallback);
+        Type failure = failure(fallback);
+        if (failure != null) {
+            if (!failures.mayApplyTo(failure.getInternalName())) {
+                error(
+                        null,
+                        fallback.display() + " takes a failure for which the fallback is not used: applyOn = "
+                                + Display.value(at.annotation().types("applyOn")) + ", skipOn = "
+                                + Display.value(at.annotation().types("skipOn"))
+                                + "; change these or the parameter");
+            }
+        }
+    }
+
+    /**
+     * Warns of exception parameters that look like wrong imports. A fallback without an exception parameter handles
+     * every failure.
+     */
+    private void warnOfNamesakes(List<MethodModel> fallbacks) {
+
+        List<Type> taken = new ArrayList<>();
+        for (MethodModel each : fallbacks) {
+            taken.add(Objects.requireNonNullElse(failure(each), THROWABLE));
+        }
+        Namesakes.warnOfParameters(failures, at, problems, ATTRIBUTE, taken);
+    }
+
+    private String allowed() {
+        MethodModel method = at.guarded();
+        Type[] parameters = parameters(method);
+        Type[] withFailure = Arrays.copyOf(parameters, parameters.length + 1);
+        withFailure[parameters.length] = THROWABLE;
+        return Display.signature(method.isStatic(), method.result(), name, parameters) + ", "
+                + Display.signature(method.isStatic(), method.result(), name, withFailure)
+                + (parameters.length == 0
+                        ? ""
+                        : ", " + Display.signature(method.isStatic(), method.result(), name, new Type[] {THROWABLE}))
+                + " or with a class of failures instead of Throwable";
+    }
+
+    /** Rejects a cycle of fallbacks, which would recurse without end if all of them failed. */
+    private void checkCycle() {
+        Map<String, MethodModel> way = new LinkedHashMap<>();
+        List<String> cycle = cycle(at.guarded(), way);
+        if (cycle != null) {
+            error(null, "forms a cycle: " + String.join(" > ", cycle) + "; remove @Fallback from one of them");
+        }
+    }
+
+    private @Nullable List<String> cycle(MethodModel from, Map<String, MethodModel> way) {
+        way.put(key(from), from);
+        for (MethodModel next : fallbacks(from)) {
+            boolean back = key(next).equals(key(at.guarded()));
+            if (back && way.size() > 1) {
+                List<String> cycle = new ArrayList<>();
+                way.values().forEach(each -> cycle.add(each.display()));
+                cycle.add(next.display());
+                return cycle;
+            }
+            List<String> found = way.containsKey(key(next)) ? null : cycle(next, way);
+            if (found != null) {
+                return found;
+            }
+        }
+        way.remove(key(from));
+        return null;
+    }
+
+    private List<MethodModel> fallbacks(MethodModel method) {
+        AnnotationModel fallback = fallback(method).orElse(null);
+        return fallback != null && fallback.values().get(ATTRIBUTE) instanceof String named
+                ? fitting(hierarchy.methods(named), method)
+                : List.of();
+    }
+
+    private Optional<AnnotationModel> fallback(MethodModel method) {
+        return new Declarations(at.type(), at.index())
+                .find(method, at.annotation().written().descriptor())
+                .map(Declarations.Found::annotation);
+    }
+
+    private static String key(MethodModel method) {
+        return method.name() + method.descriptor();
+    }
+
+    private void error(@Nullable String allowed, String message) {
+        problems.error(at, ATTRIBUTE, name, allowed, message);
+    }
+}

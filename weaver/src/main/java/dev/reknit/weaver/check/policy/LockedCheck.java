@@ -1,0 +1,25 @@
+package dev.reknit.weaver.check.policy;
+
+import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.lock.LockNumbers;
+import dev.reknit.weaver.check.Check;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Units;
+import dev.reknit.weaver.model.AnnotationValues;
+import java.util.List;
+
+/** Validates uses of {@link dev.reknit.Locked}. */
+public final class LockedCheck implements Check {
+    @Override
+    public void check(Subject subject, Problems problems) {
+        AnnotationValues locked = subject.annotation();
+        for (Violation each :
+                new LockNumbers(locked.text("value"), locked.number("maxWait")).violations(locked.number("minHold"))) {
+            problems.error(subject.declaration(), each);
+        }
+        Scopes.checkScope(subject, problems);
+        Scopes.checkKeyType(subject, true, problems);
+        Units.warn(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
+    }
+}

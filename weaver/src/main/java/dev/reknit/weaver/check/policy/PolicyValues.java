@@ -1,0 +1,35 @@
+package dev.reknit.weaver.check.policy;
+
+import dev.reknit.runtime.config.UnreachedDurations;
+import dev.reknit.weaver.check.FailureLists;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import java.time.temporal.ChronoUnit;
+
+/** Exposes an annotation's values to {@link UnreachedDurations}. */
+public record PolicyValues(Subject at) implements UnreachedDurations.Values {
+    @Override
+    public String name() {
+        return at.annotation().name();
+    }
+
+    @Override
+    public long number(String attribute) {
+        return at.annotation().number(attribute);
+    }
+
+    @Override
+    public double real(String attribute) {
+        return at.annotation().real(attribute);
+    }
+
+    @Override
+    public ChronoUnit unit(String attribute) {
+        return ChronoUnit.valueOf(at.annotation().constant(attribute));
+    }
+
+    @Override
+    public boolean isForTimeouts(String on, String except) {
+        return new FailureLists(at, new Problems(), on, except).mayApplyTo("dev/reknit/TimeoutException");
+    }
+}

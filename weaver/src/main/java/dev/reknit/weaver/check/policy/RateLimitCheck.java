@@ -1,0 +1,92 @@
+package dev.reknit.weaver.check.policy;
+
+import dev.reknit.RateLimit;
+import dev.reknit.RateLimitType;
+import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.ratelimit.RateLimitNumbers;
+import dev.reknit.weaver.check.Check;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Units;
+import dev.reknit.weaver.model.AnnotationValues;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Type;
+
+/** Validates uses of {@link RateLimit}. */
+public final class RateLimitCheck implements Check {
+    @Override
+    public void check(Subject subject, Problems problems) {
+        AnnotationValues limit = subject.annotation();
+        Subject declaration = subject.declaration();
+        RateLimitNumbers numbers = new RateLimitNumbers(
+                (int) limit.number("value"),
+                limit.number("window"),
+                ChronoUnit.valueOf(limit.constant("windowUnit")),
+                limit.number("minSpacing"),
+                ChronoUnit.valueOf(limit.constant("minSpacingUnit")),
+                RateLimitType.valueOf(limit.constant("type")));
+        List<Violation> violations = new ArrayList<>(numbers.violations());
+        violations.addAll(numbers.violations(
+                limit.number("maxWait"), limit.number("maxKeys"), limit.flag("shared"), limit.text("name")));
+        long parameter = limit.number("permitsParameter");
+        violations.addAll(numbers.violations(
+                limit.number("permits"), parameter, limit.flag("shared"), limit.flag("pauseOnRetryAfter")));
+        if (parameter >= 0 && !isWeighable(subject, parameter)) {
+            problems.error(
+                    subject, new Violation("permitsParameter", Long.toString(parameter), RateLimitNumbers.WEIGHTS));
+        }
+        Scopes.checkNamed(subject, problems);
+        Scopes.checkKeyType(subject, limit.flag("shared"), problems);
+        for (Violation each : violations) {
+            problems.error(declaration, each);
+        }
+        if (violations.isEmpty()) {
+            warnOfNoEffect(declaration, numbers, problems);
+        }
+    }
+
+    private static boolean isWeighable(Subject subject, long parameter) {
+        Type[] types = subject.guarded().parameters();
+        if (parameter >= types.length) {
+            return false;
+        }
+        Type type = types[(int) parameter];
+        if (type.getSort() == Type.ARRAY
+                || Set.of("I", "J", "Ljava/lang/Integer;", "Ljava/lang/Long;").contains(type.getDescriptor())) {
+            return true;
+        }
+        return type.getSort() == Type.OBJECT
+                && (subject.index()
+                                .isSubtype(type.getInternalName(), "java/util/Collection")
+                                .orElse(true)
+                        || subject.index()
+                                .isSubtype(type.getInternalName(), "java/util/Map")
+                                .orElse(true));
+    }
+
+    private static void warnOfNoEffect(Subject declaration, RateLimitNumbers numbers, Problems problems) {
+        if (numbers.type() != RateLimitType.FIXED
+                && numbers.value() == 1
+                && !declaration.annotation().flag("shared")) {
+            problems.warning(
+                    declaration,
+                    "type",
+                    declaration.annotation().value("type"),
+                    "has no effect with value = 1, where a window of any type has one call; leave it out");
+        }
+        if (numbers.spacingSuffices()) {
+            problems.warning(
+                    declaration,
+                    "minSpacing",
+                    numbers.minSpacing(),
+                    "alone keeps calls below value = " + numbers.value()
+                            + ", which therefore has no effect; lower one of them");
+        }
+        Units.warn(declaration, problems, "windowUnit", List.of("window"));
+        Units.warn(declaration, problems, "minSpacingUnit", List.of("minSpacing"));
+        Units.warn(declaration, problems, "maxWaitUnit", List.of("maxWait"));
+    }
+}

@@ -1,0 +1,97 @@
+package dev.reknit.weaver.check.policy;
+
+import dev.reknit.runtime.input.ReadOnce;
+import dev.reknit.weaver.check.Lambdas;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Signatures;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.TypeUse;
+import dev.reknit.weaver.check.Types;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
+import java.util.List;
+import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects types that can be read only once, such as streams, in the arguments of retried calls and in cached results.
+ */
+public final class ReadOnceTypes {
+    private static final List<String> KINDS =
+            ReadOnce.names().stream().map(each -> each.replace('.', '/')).toList();
+    private static final List<String> PUBLISHERS = List.of(
+            "reactor/core/publisher/Flux", "org/reactivestreams/Publisher", "java/util/concurrent/Flow$Publisher");
+    private static final List<String> WRITTEN = List.of("java/nio/channels/WritableByteChannel");
+
+    private ReadOnceTypes() {}
+
+    /** Whether a method has a parameter that can be read once only. */
+    public static boolean isAmongParameters(MethodModel method, ClassIndex index) {
+        Types types = new Types(index);
+        for (Type each : method.parameters()) {
+            if (each.getSort() == Type.OBJECT && isReadOnce(each.getInternalName(), types)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isReadOnce(String name, Types types) {
+        return types.isAny(name, KINDS) && !types.isAny(name, WRITTEN);
+    }
+
+    /** Returns the name of the type, or of an element or type argument, that can be read only once; otherwise null. */
+    static @Nullable String in(TypeUse use, Types types) {
+        if (use instanceof TypeUse.Array array) {
+            return in(array.element(), types);
+        }
+        if (!(use instanceof TypeUse.Named named)) {
+            return null;
+        }
+        if (isReadOnce(named.name(), types)) {
+            return named.display();
+        }
+        if (Lambdas.isTask(named.name())) {
+            return null; // the type supplies a new instance each time
+        }
+        for (TypeUse each : named.arguments()) {
+            String found = in(each, types);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Warns of arguments that a second attempt would find empty.
+     *
+     * @param consequence a clause that says how the policy reacts
+     */
+    static void warn(Subject at, Problems problems, String consequence) {
+        Types types = at.types();
+        List<String> found = new ArrayList<>();
+        List<TypeUse> parameters = Signatures.parameters(at.guarded());
+        for (int i = 0; i < parameters.size(); i++) {
+            if (parameters.get(i) instanceof TypeUse.Named named && PUBLISHERS.contains(named.name())) {
+                problems.warning(
+                        at,
+                        "argument " + (i + 1)
+                                + " is subscribed to again by each attempt: if it is hot, or the body of a"
+                                + " request, a later one misses elements; take a collection, or a Supplier that"
+                                + " creates it");
+            }
+            String part = in(parameters.get(i), types);
+            if (part != null) {
+                found.add("argument " + (i + 1) + " is or holds a " + part);
+            }
+        }
+        if (!found.isEmpty()) {
+            problems.warning(
+                    at,
+                    String.join(", ", found) + ", which can be read once only, so that " + consequence
+                            + "; take a file, an array of bytes or a collection, or a Supplier that opens it");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.reknit.weaver.check.policy;
+
+import dev.reknit.Backoff;
+import dev.reknit.Retry;
+import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.budget.BudgetNumbers;
+import dev.reknit.runtime.retry.RetryNumbers;
+import dev.reknit.weaver.check.Check;
+import dev.reknit.weaver.check.FailureLists;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Units;
+import dev.reknit.weaver.check.state.State;
+import dev.reknit.weaver.check.workflow.RecordedMethods;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.MethodModel;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Validates uses of {@link Retry}. */
+public final class RetryCheck implements Check {
+    @Override
+    public void check(Subject subject, Problems problems) {
+        AnnotationValues retry = subject.annotation();
+        for (Violation each : numbers(retry).violations(RecordedMethods.isStep(subject))) {
+            problems.error(subject.declaration(), each);
+        }
+        for (Violation each : RetryNumbers.jitterViolations(retry.real("jitterRatio"))) {
+            problems.error(subject.declaration(), each);
+        }
+        FailureLists failures = new FailureLists(subject, problems, "retryOn", "abortOn");
+        if (retry.text("on").isEmpty()) {
+            failures.checkNotEmpty();
+        }
+        failures.checkContradictions();
+        failures.checkTimeouts();
+        failures.checkOccurrence(List.of(subject.guarded()));
+        ResultTest.check(subject, problems, "on");
+        if (!problems.wantsHints()) {
+            return;
+        }
+        if (retry.number("maxRetries") == 0) {
+            warnOfNoRetry(subject.declaration(), problems);
+        } else {
+            warnOfNoEffect(subject.declaration(), problems);
+            warnOfWrites(subject, problems);
+            Transactions.warnOfOneForAll(subject, problems);
+            ReadOnceTypes.warn(subject, problems, "an attempt that has read it is the last, unless it can be rewound");
+        }
+    }
+
+    private static RetryNumbers numbers(AnnotationValues retry) {
+        return new RetryNumbers(
+                (int) retry.number("maxRetries"),
+                retry.number("delay"),
+                ChronoUnit.valueOf(retry.constant("delayUnit")),
+                retry.number("maxDuration"),
+                ChronoUnit.valueOf(retry.constant("durationUnit")),
+                retry.number("jitter"),
+                Backoff.valueOf(retry.constant("backoff")),
+                retry.real("factor"),
+                retry.number("maxDelay"),
+                new BudgetNumbers(retry.real("budgetRatio"), retry.real("budgetFloor")));
+    }
+
+    private static void warnOfNoRetry(Subject subject, Problems problems) {
+        Set<String> others =
+                new TreeSet<>(subject.annotation().written().values().keySet());
+        others.remove("maxRetries");
+        if (!others.isEmpty()) {
+            problems.warning(
+                    subject,
+                    "maxRetries",
+                    0,
+                    "means that no retry is made, so these have no effect: " + String.join(", ", others)
+                            + "; raise it, or remove @Retry");
+        }
+    }
+
+    private static void warnOfNoEffect(Subject subject, Problems problems) {
+        AnnotationValues retry = subject.annotation();
+        String backoff = retry.constant("backoff");
+        if (retry.isWritten("factor") && !backoff.equals("EXPONENTIAL")) {
+            problems.warning(
+                    subject,
+                    "factor",
+                    retry.value("factor"),
+                    "has no effect with backoff = " + backoff + "; write backoff = EXPONENTIAL, or remove it");
+        }
+        if (retry.isWritten("maxDelay") && backoff.equals("FIXED")) {
+            problems.warning(
+                    subject,
+                    "maxDelay",
+                    retry.value("maxDelay"),
+                    "has no effect with backoff = FIXED, where the wait does not grow; remove it");
+        }
+        if (!backoff.equals("FIXED") && retry.number("delay") == 0) {
+            problems.warning(
+                    subject,
+                    "backoff",
+                    retry.value("backoff"),
+                    "has no effect with delay = 0, from which no wait can grow; set delay");
+        }
+        if (retry.real("jitterRatio") > 0 && retry.isWritten("jitter")) {
+            problems.warning(
+                    subject,
+                    "jitter",
+                    retry.value("jitter"),
+                    "has no effect, because jitterRatio replaces it; remove one of the two");
+        }
+        BudgetNumbersCheck.warnWithoutBudget(subject, problems);
+        Units.warn(subject, problems, "delayUnit", List.of("delay", "maxDelay"));
+        Units.warn(subject, problems, "durationUnit", List.of("maxDuration"));
+        Units.warn(subject, problems, "jitterDelayUnit", List.of("jitter"));
+    }
+
+    private static void warnOfWrites(Subject subject, Problems problems) {
+        MethodModel method = subject.guarded();
+        if (subject.isCheckpointed() || "java/lang/Record".equals(subject.type().superName())) {
+            return;
+        }
+        Set<String> written = State.written(subject.type(), method);
+        if (!written.isEmpty()) {
+            problems.warning(
+                    subject,
+                    "writes " + String.join(", ", written)
+                            + ", and a retry sees the writes of the failed attempt; "
+                            + (method.isSuspend()
+                                    ? "write after the last step that can fail, or mark the field @Ephemeral"
+                                    : method.isAsynchronous()
+                                            ? "write when the stage has succeeded, or mark what is not state @Ephemeral"
+                                            : "add @Checkpointed, or mark what is not state @Ephemeral"));
+        }
+    }
+}

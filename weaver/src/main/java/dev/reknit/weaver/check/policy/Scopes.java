@@ -1,0 +1,103 @@
+package dev.reknit.weaver.check.policy;
+
+import dev.reknit.runtime.scope.Keys;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.MethodModel;
+import net.bytebuddy.jar.asm.Type;
+
+/** Validates the attributes {@code scope} and {@code name}, which several policies share. */
+final class Scopes {
+    private Scopes() {}
+
+    /** Checks a policy that has both attributes. */
+    static void checkNamed(Subject subject, Problems problems) {
+        String name = subject.annotation().text("name");
+        if (!name.equals(name.strip())) {
+            problems.error(
+                    subject.declaration(),
+                    "name",
+                    name,
+                    "a name without surrounding whitespace, or empty for none",
+                    "begins or ends with whitespace, so it is easily mistaken for another");
+        }
+        checkScope(subject, problems);
+        if (subject.annotation().constant("scope").equals("CLASS") && !name.isEmpty()) {
+            problems.warning(
+                    subject.declaration(),
+                    "scope",
+                    subject.annotation().value("scope"),
+                    "has no effect with name = \"" + name
+                            + "\", which is shared by all methods with that name; remove one of the two");
+        }
+    }
+
+    static void checkScope(Subject subject, Problems problems) {
+        AnnotationValues policy = subject.annotation();
+        MethodModel method = subject.guarded();
+        String scope = policy.constant("scope");
+        int keys = method.keys().size();
+        if (scope.equals("KEY") && keys != 1) {
+            problems.error(
+                    subject,
+                    "scope",
+                    policy.value("scope"),
+                    null,
+                    keys == 0
+                            ? "needs a key, and no parameter of " + method.display() + " is marked; mark one with @Key"
+                            : "needs one key, and " + keys + " parameters of " + method.display()
+                                    + " are marked; leave one @Key");
+        }
+        if (scope.equals("INSTANCE") && method.isStatic()) {
+            problems.error(
+                    subject,
+                    "scope",
+                    policy.value("scope"),
+                    "METHOD, CLASS, KEY",
+                    "needs an object, and " + method.display() + " is static");
+        }
+    }
+
+    /** Checks the type of a key. A key shared across processes needs a string form; any other needs {@code equals}. */
+    static void checkKeyType(Subject subject, boolean acrossProcesses, Problems problems) {
+        MethodModel method = subject.guarded();
+        if (!subject.annotation().constant("scope").equals("KEY")
+                || method.keys().size() != 1) {
+            return;
+        }
+        Type type = method.parameters()[method.keys().get(0)];
+        Object scope = subject.annotation().value("scope");
+        boolean array = type.getSort() == Type.ARRAY;
+        ClassModel own = type.getSort() != Type.OBJECT || type.getClassName().startsWith("java.")
+                ? null
+                : subject.index()
+                        .find(type.getInternalName())
+                        .filter(each -> !each.isInterface())
+                        .orElse(null);
+        if (acrossProcesses
+                && (array
+                        || (own != null
+                                && !"java/lang/Record".equals(own.superName())
+                                && !"java/lang/Enum".equals(own.superName())))) {
+            problems.error(
+                    subject,
+                    "scope",
+                    scope,
+                    Keys.ALLOWED,
+                    "cannot identify a key of type " + type.getClassName()
+                            + " in other processes; pass an id as the key");
+        } else if (array
+                || (own != null
+                        && "java/lang/Object".equals(own.superName())
+                        && own.method("equals", "(Ljava/lang/Object;)Z").isEmpty())) {
+            problems.warning(
+                    subject,
+                    "scope",
+                    scope,
+                    "gives each object its own limit, because " + type.getClassName()
+                            + " has no equals method; pass an id as the key");
+        }
+    }
+}

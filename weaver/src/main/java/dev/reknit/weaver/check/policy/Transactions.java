@@ -1,0 +1,125 @@
+package dev.reknit.weaver.check.policy;
+
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.AnnotationModel.EnumValue;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the annotation that makes a container begin a transaction around a method. The annotation may be on the method,
+ * on an overridden method, or on a class or interface, either directly or through a composed annotation. Such a
+ * transaction surrounds all attempts and belongs to the caller's thread.
+ */
+final class Transactions {
+    private static final Set<String> BEGIN = Set.of(
+            "Lorg/springframework/transaction/annotation/Transactional;",
+            "Ljakarta/transaction/Transactional;",
+            "Ljavax/transaction/Transactional;",
+            "Ljakarta/ejb/TransactionAttribute;",
+            "Ljavax/ejb/TransactionAttribute;",
+            "Lio/micronaut/transaction/annotation/Transactional;");
+
+    /**
+     * The class whose presence indicates the Spring Boot starter. This class has been released, so every version of the
+     * starter contains it.
+     */
+    private static final String STARTER = "dev/reknit/spring/ReknitAutoConfiguration";
+
+    /** The propagation values that run a method without a transaction. */
+    private static final Set<String> NONE = Set.of("NOT_SUPPORTED", "NEVER");
+
+    private final ClassIndex index;
+    private final Set<String> seen = new HashSet<>();
+
+    private Transactions(ClassIndex index) {
+        this.index = index;
+    }
+
+    /** The simple name of the annotation, with its {@code @}; empty if there is no transaction around the method. */
+    private static Optional<String> around(Subject subject) {
+        MethodModel method = subject.guarded();
+        List<ClassModel> types = new ArrayList<>(List.of(subject.type()));
+        subject.hierarchy()
+                .names()
+                .skip(1)
+                .forEach(each -> subject.index().find(each).ifPresent(types::add));
+        for (ClassModel each : types) {
+            Optional<AnnotationModel> found = each.method(method.name(), method.descriptor())
+                    .flatMap(same -> new Transactions(subject.index()).find(same.annotations()));
+            if (found.isPresent()) {
+                return found.flatMap(Transactions::name);
+            }
+        }
+        for (ClassModel each : types) {
+            Optional<AnnotationModel> found = new Transactions(subject.index()).find(each.annotations());
+            if (found.isPresent()) {
+                return found.flatMap(Transactions::name);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Like {@link #around}, but returns empty if the Spring Boot starter is present, because the starter gives each
+     * attempt its own transaction.
+     */
+    static Optional<String> aroundAllAttempts(Subject subject) {
+        return around(subject).filter(any -> subject.index().find(STARTER).isEmpty());
+    }
+
+    /** Warns of a policy that repeats a call within the transaction of the failed attempt. */
+    static void warnOfOneForAll(Subject subject, Problems problems) {
+        if (!problems.wantsHints()) {
+            return;
+        }
+        aroundAllAttempts(subject)
+                .ifPresent(transactional -> problems.warning(
+                        subject,
+                        "makes all attempts in one transaction, that of " + transactional
+                                + ", which a failure may have marked for rollback, so that no later attempt can"
+                                + " commit; give each its own: remove " + transactional
+                                + " and call a transactional method of another bean, or begin the transaction"
+                                + " inside the method"));
+    }
+
+    private Optional<AnnotationModel> find(List<AnnotationModel> annotations) {
+        for (AnnotationModel each : annotations) {
+            AnnotationModel found = find(each);
+            if (found != null) {
+                return Optional.of(found);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private @Nullable AnnotationModel find(AnnotationModel annotation) {
+        String descriptor = annotation.descriptor();
+        if (BEGIN.contains(descriptor)) {
+            return annotation;
+        }
+        String type = descriptor.substring(1, descriptor.length() - 1);
+        boolean mayCarry = !type.startsWith("java/") && !Marks.isOurs(type) && seen.add(type);
+        return mayCarry
+                ? index.find(type).flatMap(each -> find(each.annotations())).orElse(null)
+                : null;
+    }
+
+    private static Optional<String> name(AnnotationModel annotation) {
+        boolean none = annotation.values().values().stream()
+                .anyMatch(each -> each instanceof EnumValue constant && NONE.contains(constant.name()));
+        String descriptor = annotation.descriptor();
+        return none
+                ? Optional.empty()
+                : Optional.of("@" + descriptor.substring(descriptor.lastIndexOf('/') + 1, descriptor.length() - 1));
+    }
+}

@@ -1,0 +1,198 @@
+package dev.reknit.weaver.check.replay;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
+import dev.reknit.runtime.encoding.StateCodec;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Shape;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.state.StateTypes;
+import dev.reknit.weaver.check.state.UnsaveableState;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.SerialForms;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The journal mode of a durable class.
+ *
+ * @param reason why the class logs calls; null if it logs effects
+ * @param inferred whether the reason was inferred from code or from other classes, rather than stated by an annotation
+ * @param fallback whether the class logs calls only because redo records cannot represent its state
+ * @param hazards for a class that logs effects, the problems it would have if it logged calls
+ */
+public record JournalChoice(@Nullable String reason, boolean inferred, boolean fallback, List<Problem> hazards) {
+    private static final String CHECKPOINTED = Type.getDescriptor(Checkpointed.class);
+    private static final JournalChoice EFFECTS = new JournalChoice(null, false);
+
+    private JournalChoice(@Nullable String reason, boolean inferred) {
+        this(reason, inferred, false, List.of());
+    }
+
+    /** Returns the same choice with more hazards. */
+    public JournalChoice with(List<Problem> more) {
+        List<Problem> all = new ArrayList<>(hazards);
+        all.addAll(more);
+        return new JournalChoice(reason, inferred, fallback, all);
+    }
+
+    /** Whether journaled calls write redo records, unless configuration replicates the store. */
+    public boolean logsEffects() {
+        return reason == null;
+    }
+
+    /**
+     * Chooses the journal mode, and reports the choice if the class did not request it.
+     *
+     * @param durable the class with its {@code @Checkpointed}
+     * @param journaled the journaled methods that the class declares, including those that rules select
+     */
+    public static JournalChoice of(Subject durable, List<MethodModel> journaled, Problems problems) {
+        JournalChoice choice = choose(durable, journaled);
+        if (!choice.logsEffects() && declared(durable) == JournalMode.EFFECTS) {
+            problems.error(
+                    durable,
+                    "journal",
+                    durable.annotation().value("journal"),
+                    "AUTO, CALLS",
+                    "is not possible, because " + choice.reason());
+        } else if (choice.inferred() && !journaled.isEmpty()) {
+            problems.warning(
+                    WeaveCode.JOURNAL_LOGS_CALLS,
+                    durable,
+                    "logs calls, which recovery replays with their side effects, because " + choice.reason());
+        }
+        return choice;
+    }
+
+    private static JournalMode declared(Subject durable) {
+        return JournalMode.valueOf(durable.annotation().constant("journal"));
+    }
+
+    private static JournalChoice choose(Subject durable, List<MethodModel> journaled) {
+        ClassModel type = durable.type();
+        if (type.field(Marks.EFFECTS).isPresent()) {
+            return EFFECTS;
+        }
+        String stated = stated(durable);
+        if (stated != null) {
+            return new JournalChoice(stated, false);
+        }
+        JournalChoice inherited = inherited(durable);
+        if (!inherited.logsEffects()) {
+            return inherited;
+        }
+        List<ClassModel> state = stateClasses(durable);
+        for (ClassModel each : state) {
+            if (lacksBarriers(each)) {
+                return new JournalChoice(
+                        each.binaryName() + " was woven by an earlier version; compile and weave it again",
+                        !type.isWoven());
+            }
+        }
+        String dependence = declared(durable) == JournalMode.AUTO ? dependence(durable, journaled, state) : null;
+        if (dependence != null) {
+            return new JournalChoice(dependence, true, !type.isWoven(), List.of());
+        }
+        return type.isWoven() ? new JournalChoice("it was woven to log calls", false) : EFFECTS;
+    }
+
+    private static @Nullable String stated(Subject durable) {
+        if (declared(durable) == JournalMode.CALLS) {
+            return "journal = CALLS is set";
+        }
+        if (durable.index()
+                .annotation(durable.type(), ReplicatedCheck.ANNOTATION)
+                .isPresent()) {
+            return "the class is @Replicated";
+        }
+        if (durable.index().annotation(durable.type(), Marks.REDUNDANT).isPresent()) {
+            return "the class is @Redundant";
+        }
+        return declared(durable) == JournalMode.AUTO && durable.annotation().isWritten("onDivergence")
+                ? "onDivergence is set"
+                : null;
+    }
+
+    private static JournalChoice inherited(Subject durable) {
+        ClassIndex index = durable.index();
+        List<ClassModel> classes = index.withSuperclasses(durable.type());
+        // Damaged class files can extend each other in a cycle.
+        if (classes.size() == 1 || index.withSuperclasses(classes.get(1)).size() >= classes.size()) {
+            return EFFECTS;
+        }
+        ClassModel parent = classes.get(1);
+        ClassIndex.OnClass annotation = index.annotation(parent, CHECKPOINTED).orElse(null);
+        if (annotation == null) {
+            return EFFECTS;
+        }
+        AnnotationValues values = new AnnotationValues(Checkpointed.class, annotation.annotation());
+        Subject above = new Subject(parent, null, null, values, index);
+        JournalChoice choice = Shape.fits(above, new Problems()) ? choose(above, List.of()) : EFFECTS;
+        return choice.logsEffects()
+                ? EFFECTS
+                : new JournalChoice(
+                        "its superclass " + parent.binaryName() + " logs calls, as " + choice.reason(),
+                        choice.inferred() || lacksBarriers(parent),
+                        choice.fallback(),
+                        List.of());
+    }
+
+    /** Describes the state that only replay could restore, or returns null if there is none. */
+    private static @Nullable String dependence(Subject durable, List<MethodModel> journaled, List<ClassModel> state) {
+        Set<String> filled = TransientFills.of(durable, journaled);
+        if (!filled.isEmpty()) {
+            return "journaled methods fill transient fields (" + String.join(", ", filled)
+                    + "); rebuild them in an @AfterRecovery method, or set journal = EFFECTS if they may be lost";
+        }
+
+        for (ClassModel each : state) {
+            boolean isConstructed = durable.types().is(durable.type().name(), each.name());
+            boolean byForm = !isConstructed && SerialForms.isOfLibrary(each, durable.type(), durable.index());
+            Set<String> fields = byForm ? Set.of() : UnsaveableState.fieldsOf(each, isConstructed, durable.index());
+            // A codec may be able to save the field, or the class that declares it.
+            if (!fields.isEmpty()
+                    && durable.index().services(StateCodec.class.getName()).isEmpty()) {
+                return "fields of " + each.binaryName() + " cannot be saved (" + String.join(", ", fields)
+                        + "); make them transient or @Ephemeral, or give them values that can be saved";
+            }
+        }
+        return null;
+    }
+
+    private static List<ClassModel> stateClasses(Subject durable) {
+        StateTypes state = StateTypes.of(durable.type(), durable.index());
+        Set<String> names = new TreeSet<>(state.declared());
+        names.addAll(state.inherited());
+        List<ClassModel> classes = new ArrayList<>();
+        for (String each : names) {
+            ClassModel type =
+                    Marks.isOurs(each) ? null : durable.index().find(each).orElse(null);
+            // Other durable objects are saved by reference.
+            if (type != null
+                    && (durable.index().annotation(type, CHECKPOINTED).isEmpty()
+                            || durable.types().is(durable.type().name(), each))) {
+                classes.add(type);
+            }
+        }
+        return classes;
+    }
+
+    /**
+     * Returns whether the code of a class can write state without a write barrier, so that redo records would miss the
+     * change.
+     */
+    private static boolean lacksBarriers(ClassModel type) {
+        return type.field(Marks.STATE).isPresent() && type.field(Marks.TOUCHES).isEmpty();
+    }
+}

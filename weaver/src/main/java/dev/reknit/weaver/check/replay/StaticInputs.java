@@ -1,0 +1,153 @@
+package dev.reknit.weaver.check.replay;
+
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.OtherThreads;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.model.CallGraph;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.LibraryInputs;
+import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.Unrecorded;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import net.bytebuddy.jar.asm.Opcodes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the inputs of a journaled method, through any class of the application, that may differ on replay: static
+ * fields (including final counters, generators and thread locals), system properties, and unrecorded sources in other
+ * classes and in libraries.
+ */
+final class StaticInputs {
+    private static final Set<String> GENERATORS =
+            Set.of("Ljava/util/Random;", "Ljava/util/SplittableRandom;", "Ljava/util/random/RandomGenerator;");
+
+    private static final Set<String> CHANGING = Set.of(
+            "Ljava/lang/ThreadLocal;",
+            "Ljava/lang/InheritableThreadLocal;",
+            "Ljava/lang/ScopedValue;",
+            "Ljava/util/concurrent/atomic/AtomicBoolean;",
+            "Ljava/util/concurrent/atomic/AtomicReference;",
+            "Ljava/util/concurrent/atomic/AtomicInteger;",
+            "Ljava/util/concurrent/atomic/AtomicLong;");
+
+    /** Thread locals that exist only because their value, such as a formatter, is not thread-safe. */
+    private static final Pattern TOOLS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
+
+    private static final Set<String> OF_PROPERTIES = Set.of(
+            "java/lang/System.getProperty",
+            "java/lang/System.getProperties",
+            "java/lang/Boolean.getBoolean",
+            "java/lang/Integer.getInteger",
+            "java/lang/Long.getLong");
+
+    private StaticInputs() {}
+
+    static void check(Subject at, Problems problems) {
+        CodeUses code = new CodeUses(at.index());
+        Predicate<String> isLibrary = CallGraph.ofLibraries(at.type());
+        Use root = new Use(
+                false, at.type().name(), at.guarded().name(), at.guarded().descriptor());
+        Set<String> threads = OtherThreads.calls(at);
+        boolean replicated = !at.type().isWoven()
+                && at.index().annotation(at.type(), ReplicatedCheck.ANNOTATION).isPresent();
+        for (Use method : CallGraph.reach(at.index(), code, at.type(), List.of(root), List.of())) {
+            String owner = method.owner();
+            for (Use each : code.of(method)) {
+                if (!threads.isEmpty()) {
+                    LibraryInputs.ofPlatform(each).ifPresent(input -> warnOfThreads(at, threads, input, problems));
+                }
+                String generator = replicated ? unrecordedGenerator(at, each) : null;
+                if (generator != null) {
+                    // Skip ThreadLocalRandom in the journaled method itself, because ReplayCheck already reports that
+                    // use.
+                    if (!method.equals(root) || !generator.startsWith("ThreadLocalRandom")) {
+                        problems.error(
+                                at,
+                                "draws from " + generator + ", which gives each member of the cluster other numbers;"
+                                        + " use new Random(), or a SecureRandom that is declared as one");
+                    }
+                } else if (each.isField() && isChangingStatic(at, each)) {
+                    problems.warning(
+                            WeaveCode.REPLAY_INPUT_UNRECORDED,
+                            at,
+                            "uses the static field " + Surroundings.simpleName(each.owner()) + "." + each.name()
+                                    + ", which is not part of the object and may hold something else when the call"
+                                    + " is replayed; make it a field of the object, or pass the value as an"
+                                    + " argument");
+                } else if (OF_PROPERTIES.contains(each.owner() + "." + each.name())) {
+                    warnOfProperty(at, owner, problems);
+                } else if (isLibrary.test(each.owner())) {
+                    LibraryInputs.of(at.index(), code, each)
+                            .ifPresent(input -> warnOfLibrary(at, each, input, problems));
+                } else if (!each.isField() && !owner.equals(at.type().name())) {
+                    Unrecorded.source(each.owner(), each.name(), each.descriptor())
+                            .map(source -> source + " in " + Surroundings.simpleName(owner))
+                            .ifPresent(source -> ReplayCheck.warnOfSource(at, source, problems));
+                }
+            }
+        }
+    }
+
+    /** Names the random generator that a use obtains, if replay cannot reproduce its numbers; otherwise null. */
+    private static @Nullable String unrecordedGenerator(Subject at, Use use) {
+        if (!use.isField()) {
+            return Unrecorded.source(use.owner(), use.name(), use.descriptor())
+                    .filter(any -> use.owner().contains("Random"))
+                    .orElse(null);
+        }
+        return GENERATORS.contains(use.descriptor()) && isChangingStatic(at, use)
+                ? "the static field " + Surroundings.simpleName(use.owner()) + "." + use.name()
+                : null;
+    }
+
+    private static void warnOfProperty(Subject at, String reader, Problems problems) {
+        problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
+                at,
+                "reads a system property in " + Surroundings.simpleName(reader)
+                        + ", which may differ when the call is replayed; let the caller read it, and pass the"
+                        + " result");
+    }
+
+    private static void warnOfThreads(Subject at, Set<String> threads, String input, Problems problems) {
+        problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
+                at,
+                "reads " + input + ", and hands work to other threads by " + String.join(", ", threads)
+                        + ". Their inputs are not recorded, and differ when the call is replayed; read the value"
+                        + " in this thread");
+    }
+
+    private static void warnOfLibrary(Subject at, Use use, String input, Problems problems) {
+        String type = Surroundings.simpleName(use.owner());
+        String used = use.name().equals("<init>") ? "new " + type : type + "." + use.name();
+        problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
+                at,
+                "uses " + used + (use.isField() ? "" : "(…)") + ", which may read " + input
+                        + ". Libraries are not recorded, so it may return a different value when the call is"
+                        + " replayed; read the value in the caller, and pass it as an argument");
+    }
+
+    private static boolean isChangingStatic(Subject at, Use use) {
+        return !RawClassFile.isPlatform(use.owner())
+                && at.index()
+                        .find(use.owner())
+                        .flatMap(each -> each.field(use.name()))
+                        .filter(each -> each.isStatic() && (each.access() & Opcodes.ACC_SYNTHETIC) == 0)
+                        .filter(each -> !each.isFinal() || changesThoughFinal(each))
+                        .isPresent();
+    }
+
+    private static boolean changesThoughFinal(FieldModel field) {
+        return (CHANGING.contains(field.descriptor()) || GENERATORS.contains(field.descriptor()))
+                && !TOOLS.matcher(String.valueOf(field.signature())).matches();
+    }
+}

@@ -1,0 +1,152 @@
+package dev.reknit.weaver.check.state;
+
+import dev.reknit.Ephemeral;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Check;
+import dev.reknit.weaver.check.FailureLists;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Shape;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Type;
+
+/** Validates uses of {@link dev.reknit.Checkpointed}. */
+public final class CheckpointedCheck implements Check {
+    /** The attributes that configure durable objects rather than individual calls. */
+    private static final List<String> OF_OBJECTS =
+            List.of("name", "store", "every", "interval", "intervalUnit", "keep", "recover", "journal", "onDivergence");
+
+    @Override
+    public void check(Subject subject, Problems problems) {
+        if (subject.method() == null) {
+            new DurableCheck(subject, problems).check();
+            checkState(subject, problems, StateWalk.saved(subject.types()));
+        } else {
+            check(subject, subject.method(), problems);
+        }
+    }
+
+    private static void check(Subject subject, MethodModel method, Problems problems) {
+        FailureLists failures = new FailureLists(subject, problems, "restoreOn", "skipOn");
+        failures.checkNotEmpty();
+        failures.checkContradictions();
+        failures.checkOccurrence(List.of(method));
+        boolean ofClass = subject.declaration() != subject;
+        if (method.isStatic()) {
+            problems.error(
+                    subject,
+                    "is static, so there is no object whose state could be restored; make it an instance"
+                            + " method, or remove the annotation");
+        }
+        if (method.isAsynchronous()) {
+            problems.error(
+                    subject,
+                    "returns a stage: others could change the state before it completes, and"
+                            + " restoring would undo their changes; "
+                            + (ofClass
+                                    ? "move it to another class, which calls this one when the change is due"
+                                    : "annotate a method that returns when the change is done"));
+        }
+        if (ofClass) {
+            subject.index()
+                    .annotation(subject.type(), subject.annotation().written().descriptor())
+                    .ifPresent(each ->
+                            checkOnlyAboutCalls(subject, each.annotation().values(), problems));
+            checkJournal(subject, method, problems);
+        } else {
+            checkOwn(subject, method, problems);
+        }
+    }
+
+    private static void checkOwn(Subject subject, MethodModel method, Problems problems) {
+        boolean arguments = subject.annotation().flag("arguments");
+        if (arguments && method.parameters().length == 0) {
+            problems.warning(
+                    subject,
+                    "arguments",
+                    true,
+                    "has no effect, since " + method.display() + " has no parameters; remove it");
+        }
+        checkOnlyAboutCalls(subject, Map.of(), problems);
+        StateWalk walk = StateWalk.captured(subject.types());
+        if (arguments) {
+            walk.arguments(method, ", or leave arguments = false");
+        }
+        if (!method.isStatic()) {
+            walk.object(subject.type());
+        }
+        checkState(subject, problems, walk);
+    }
+
+    /**
+     * Rejects an attribute that configures durable objects if a method's annotation or a rule sets it to a value other
+     * than the class's value.
+     */
+    private static void checkOnlyAboutCalls(Subject subject, Map<String, Object> ofClass, Problems problems) {
+        for (String each : OF_OBJECTS) {
+            if (subject.annotation().isWritten(each)
+                    && !subject.annotation().value(each).equals(ofClass.get(each))) {
+                problems.error(
+                        subject,
+                        each,
+                        subject.annotation().value(each),
+                        "restoreOn, skipOn, arguments",
+                        "applies to objects, not to calls; move it to the annotation of the class, or remove it");
+            }
+        }
+    }
+
+    /**
+     * Warns if a class has journaled methods and an unjournaled method writes its state, because those changes get no
+     * journal record of their own.
+     */
+    private static void checkJournal(Subject subject, MethodModel method, Problems problems) {
+        if (method.annotation(JournaledCheck.ANNOTATION).isPresent()
+                || method.annotation(AtomicCheck.ANNOTATION).isPresent()
+                || subject.hierarchy().classes().stream()
+                        .flatMap(each -> each.methods().stream())
+                        .noneMatch(each ->
+                                each.annotation(JournaledCheck.ANNOTATION).isPresent())) {
+            return;
+        }
+        Set<String> written = State.written(subject.type(), method);
+        if (!written.isEmpty()) {
+            problems.warning(
+                    WeaveCode.WRITE_NOT_JOURNALED,
+                    subject,
+                    "writes " + String.join(", ", written)
+                            + ", and is not @Journaled as others are: its changes become durable only with the"
+                            + " next journaled call or checkpoint; annotate it, too");
+        }
+    }
+
+    private static void checkState(Subject subject, Problems problems, StateWalk walk) {
+        if (subject.method() == null) {
+            walk.object(subject.type());
+        }
+        for (StateWalk.Obstacle each : walk.obstacles()) {
+            each.tell(subject, problems);
+        }
+        checkMarks(subject, problems);
+    }
+
+    private static void checkMarks(Subject subject, Problems problems) {
+        for (FieldModel field : subject.type().fields()) {
+            Optional<AnnotationModel> mark = field.annotation(Type.getDescriptor(Ephemeral.class));
+            if (mark.isPresent()) {
+                AnnotationValues ephemeral = new AnnotationValues(Ephemeral.class, mark.get());
+                Subject marked = new Subject(subject.type(), null, field, ephemeral, subject.index());
+                if (Shape.fits(marked, problems)) {
+                    new EphemeralCheck().check(marked, problems);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.reknit.weaver.check.state;
+
+import dev.reknit.weaver.check.Display;
+import dev.reknit.weaver.check.FailureLists;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Units;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import net.bytebuddy.jar.asm.Opcodes;
+
+/** Validates {@link dev.reknit.Checkpointed} on a class. The types in the class's state are validated elsewhere. */
+public final class DurableCheck {
+    private static final String ANNOTATION = "Ldev/reknit/Checkpointed;";
+
+    private final Subject at;
+    private final AnnotationValues said;
+    private final Problems problems;
+
+    DurableCheck(Subject at, Problems problems) {
+        this.at = at;
+        this.said = at.annotation();
+        this.problems = problems;
+    }
+
+    void check() {
+        FailureLists failures = new FailureLists(at, problems, "restoreOn", "skipOn");
+        failures.checkNotEmpty();
+        failures.checkContradictions();
+        checkKind();
+        checkNumber("every", 0, "0 or more");
+        checkNumber("interval", -1, "0 or more, Checkpointed.AUTO");
+        checkNumber("keep", 1, "1 or more");
+        Units.warn(at, problems, "intervalUnit", List.of("interval"));
+        if (said.text("store").isBlank()) {
+            problems.error(
+                    at,
+                    "store",
+                    said.text("store"),
+                    "the name of a store",
+                    "is not a valid name; name a store, as reknit.store.<name>.folder does, or leave it out");
+        }
+        StateTypes state = StateTypes.of(at.type(), at.index());
+        checkFormerNames(state);
+        checkConstructors();
+        new GivenObjects(at, problems).check();
+        BoundFields.check(at, problems);
+        Constants.check(at, state, problems);
+        TransientFields.check(at, state, problems);
+    }
+
+    /**
+     * Checks for constructors that write state after delegating to another constructor. The state is recovered at the
+     * end of the innermost constructor, so such writes would overwrite the recovered state.
+     */
+    private void checkConstructors() {
+        for (MethodModel each : at.type().methods()) {
+            boolean callsAnother = each.name().equals("<init>")
+                    && each.effects().stream()
+                            .anyMatch(effect ->
+                                    effect.own() != null && effect.own().name().equals("<init>"));
+            Set<String> written = callsAnother ? State.written(at.type(), each) : Set.of();
+            if (!written.isEmpty()) {
+                problems.error(
+                        at,
+                        "has a constructor that writes " + String.join(", ", written)
+                                + " after this(…), when the saved state is already recovered; pass it to the"
+                                + " constructor that is called, and write it there");
+            }
+        }
+    }
+
+    private void checkKind() {
+        ClassModel type = at.type();
+        String kind = type.isInterface()
+                ? "an interface"
+                : (type.access() & Opcodes.ACC_ENUM) != 0
+                        ? "an enum"
+                        : (type.access() & Opcodes.ACC_RECORD) != 0 ? "a record" : "";
+        if (!kind.isEmpty()) {
+            problems.error(at, "is on " + kind + ", which has no mutable instances; annotate a class that has");
+        } else if (type.local()) {
+            problems.error(
+                    at,
+                    "is on a local or anonymous class, whose name is not stable, so that its objects"
+                            + " could not be found again; make it a top-level or static nested class");
+        }
+    }
+
+    private void checkNumber(String attribute, long least, String allowed) {
+        if (said.number(attribute) < least) {
+            problems.error(at, attribute, said.number(attribute), allowed, "is out of range");
+        }
+    }
+
+    /** Rejects two classes of the state that would have the same name in the store. */
+    private void checkFormerNames(StateTypes state) {
+        Map<String, String> owners = new HashMap<>();
+        Set<String> names = new TreeSet<>(state.declared());
+        for (String each : names) {
+            owners.put(Display.dotted(each), each);
+        }
+        for (String each : names) {
+            for (String former : at.index().find(each).map(FormerNamesCheck::of).orElse(List.of())) {
+                String other = owners.putIfAbsent(former, each);
+                if (other != null && !other.equals(each)) {
+                    problems.error(
+                            at,
+                            "objects of " + former + " in the store could be of " + Display.dotted(other) + " or of "
+                                    + Display.dotted(each) + "; remove the name from one @FormerNames");
+                }
+            }
+        }
+    }
+
+    /** Whether a class is durable, by its own annotation or that of a superclass. */
+    public static boolean isDurable(Subject subject) {
+        return subject.index().annotation(subject.type(), ANNOTATION).isPresent();
+    }
+}

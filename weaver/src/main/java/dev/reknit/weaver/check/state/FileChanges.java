@@ -1,0 +1,87 @@
+package dev.reknit.weaver.check.state;
+
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Surroundings;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Rejects an atomic method that changes files, since files cannot join a transaction. A call that may only be reading
+ * gets a warning.
+ */
+final class FileChanges {
+    private static final String BACKED_UP = "Ldev/reknit/BackedUp;";
+
+    /** The name prefixes of the methods of {@link java.nio.file.Files} that modify files. */
+    private static final List<String> OF_FILES =
+            List.of("write", "create", "delete", "move", "copy", "newOutputStream", "newBufferedWriter", "set");
+
+    private static final Set<String> OF_FILE = Set.of("delete", "renameTo", "mkdir", "mkdirs", "createNewFile");
+    private static final Set<String> WRITERS = Set.of("java/io/FileOutputStream", "java/io/FileWriter");
+
+    /** Classes that open a file if they are constructed with a file or its name. */
+    private static final Set<String> PRINTERS = Set.of("java/io/PrintWriter", "java/io/PrintStream");
+
+    private static final Set<String> BY_POSITION = Set.of("java/io/RandomAccessFile", "java/nio/channels/FileChannel");
+
+    private FileChanges() {}
+
+    static void check(Subject subject, Problems problems) {
+        Set<String> changes = new TreeSet<>();
+        Set<String> possible = new TreeSet<>();
+        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
+            String type = owner.substring(owner.lastIndexOf('/') + 1);
+            String shown = (name.equals("<init>") ? "new " + type : type + "." + name) + "(…)";
+            if (changes(owner, name, descriptor)) {
+                changes.add(shown);
+            } else if (owner.equals("java/nio/file/Files") && name.equals("newByteChannel")) {
+                possible.add(shown);
+            }
+        });
+        if (changes.isEmpty()) {
+            if (!possible.isEmpty()) {
+                problems.warning(
+                        WeaveCode.ATOMIC_FILES_EXCLUDED,
+                        subject,
+                        "may change files by " + String.join(", ", possible)
+                                + ", which are outside the transaction and are not rolled back; change them when"
+                                + " the call has returned");
+            }
+        } else if (subject.hasPolicy(BACKED_UP)) {
+            problems.warning(
+                    WeaveCode.ATOMIC_FILES_EXCLUDED,
+                    subject,
+                    "changes files by " + String.join(", ", changes)
+                            + ", which @BackedUp restores if the call fails, but not if the process crashes during"
+                            + " it; where that matters, use an Outbox");
+        } else {
+            problems.error(
+                    subject,
+                    "changes files by " + String.join(", ", changes)
+                            + ", which are outside the transaction and would not be rolled back; change them when"
+                            + " the call has returned, or by an Outbox, or add @BackedUp for their folder to this"
+                            + " method");
+        }
+    }
+
+    private static boolean changes(String owner, String name, String descriptor) {
+        if (name.equals("<init>")) {
+            return WRITERS.contains(owner)
+                    ? !descriptor.startsWith("(Ljava/io/FileDescriptor;")
+                    : PRINTERS.contains(owner)
+                            && (descriptor.startsWith("(Ljava/io/File;")
+                                    || descriptor.startsWith("(Ljava/lang/String;"));
+        }
+        if (owner.equals("java/nio/file/Files")) {
+            boolean copiesToStream = name.equals("copy") && descriptor.contains("Ljava/io/OutputStream;");
+            return !copiesToStream && OF_FILES.stream().anyMatch(name::startsWith);
+        }
+        return owner.equals("java/io/File")
+                ? OF_FILE.contains(name)
+                : BY_POSITION.contains(owner)
+                        && (name.startsWith("write") || name.equals("truncate") || name.equals("setLength"));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.reknit.weaver.check.state;
+
+import java.util.List;
+import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+
+/**
+ * The assignment of a field from an expression without branches.
+ *
+ * @param code ends with the {@code putfield}, and expects the object on the stack
+ */
+public record Initializer(List<Instruction> code) {
+    /** An instruction; its operand is a number, a constant, a type name or a member. */
+    record Instruction(int opcode, Object operand) {}
+
+    /** Returns an upper bound for the stack slots that the code needs. */
+    public int stack() {
+        return 2 * code.size();
+    }
+
+    /** Writes the assignment into a constructor. */
+    public void write(MethodVisitor into) {
+        into.visitVarInsn(Opcodes.ALOAD, 0);
+        for (Instruction each : code) {
+            write(each.opcode(), each.operand(), into);
+        }
+    }
+
+    /** Emits only the initializer's expression, without the assignment. The expression must not use {@code this}. */
+    public void writeValue(MethodVisitor into) {
+        for (Instruction each : code.subList(0, code.size() - 1)) {
+            write(each.opcode(), each.operand(), into);
+        }
+    }
+
+    private static void write(int opcode, Object operand, MethodVisitor into) {
+        switch (opcode) {
+            case Opcodes.ALOAD -> into.visitVarInsn(opcode, 0);
+            case Opcodes.LDC -> into.visitLdcInsn(operand);
+            case Opcodes.BIPUSH, Opcodes.SIPUSH, Opcodes.NEWARRAY -> into.visitIntInsn(opcode, (Integer) operand);
+            case Opcodes.NEW, Opcodes.ANEWARRAY, Opcodes.CHECKCAST -> into.visitTypeInsn(opcode, (String) operand);
+            case Opcodes.INVOKEDYNAMIC -> {
+                CallSite site = (CallSite) operand;
+                into.visitInvokeDynamicInsn(
+                        site.name(),
+                        site.descriptor(),
+                        site.bootstrap(),
+                        site.arguments().toArray());
+            }
+            default -> {
+                if (!(operand instanceof Member member)) {
+                    into.visitInsn(opcode);
+                } else if (opcode <= Opcodes.PUTFIELD) {
+                    into.visitFieldInsn(opcode, member.owner(), member.name(), member.descriptor());
+                } else {
+                    into.visitMethodInsn(
+                            opcode, member.owner(), member.name(), member.descriptor(), member.ofInterface());
+                }
+            }
+        }
+    }
+
+    record Member(String owner, String name, String descriptor, boolean ofInterface) {}
+
+    record CallSite(String name, String descriptor, Handle bootstrap, List<Object> arguments) {}
+}

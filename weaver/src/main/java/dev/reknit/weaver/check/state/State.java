@@ -1,0 +1,39 @@
+package dev.reknit.weaver.check.state;
+
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.Set;
+import java.util.TreeSet;
+import net.bytebuddy.jar.asm.Opcodes;
+
+/** Determines which fields belong to an object's state. */
+public final class State {
+    private State() {}
+
+    /** Returns the state fields that a method writes, among the fields that its class declares. */
+    public static Set<String> written(ClassModel type, MethodModel method) {
+        Set<String> written = new TreeSet<>();
+        for (MethodModel.FieldWrite each : method.writes()) {
+            FieldModel field = type.field(each.field()).orElse(null);
+            if (!each.isStatic() && field != null && has(field)) {
+                written.add(each.field());
+            }
+        }
+        return written;
+    }
+
+    /** Returns whether a field is captured with its object. A {@code @Redundant} field, which Reknit fills, is not. */
+    public static boolean has(FieldModel field) {
+        return !field.isStatic()
+                && (field.access() & Opcodes.ACC_TRANSIENT) == 0
+                && field.annotation("Ldev/reknit/Ephemeral;").isEmpty()
+                && field.annotation("Ldev/reknit/Redundant;").isEmpty();
+    }
+
+    /** Returns whether a field may hold data; false if its declared type is a lock, a logger or the like. */
+    public static boolean isData(FieldModel field) {
+        String descriptor = field.descriptor();
+        return !descriptor.startsWith("L") || NoData.why(descriptor.substring(1, descriptor.length() - 1)) == null;
+    }
+}

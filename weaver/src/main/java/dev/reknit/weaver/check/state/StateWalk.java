@@ -1,0 +1,397 @@
+package dev.reknit.weaver.check.state;
+
+import dev.reknit.runtime.encoding.StateCodec;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.CapturableTypes.Kind;
+import dev.reknit.runtime.state.CapturableTypes.Verdict;
+import dev.reknit.weaver.check.Display;
+import dev.reknit.weaver.check.Hierarchy;
+import dev.reknit.weaver.check.Lambdas;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Signatures;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.TypeUse;
+import dev.reknit.weaver.check.Types;
+import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.Application;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.SerialForms;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Stream;
+import net.bytebuddy.jar.asm.Opcodes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the declared types of fields for state that cannot be captured. The search is breadth-first, so that the
+ * shortest path to a class is reported. Each use of a class is inspected once, so cycles end, and the number of uses is
+ * bounded. An actual value may be less capturable than its field's type; that is detected at run time.
+ */
+public final class StateWalk {
+    private static final int MAX_USES = 10_000;
+
+    private final Types types;
+    private final boolean saved;
+    private final boolean recorded;
+    private final Queue<Step> ahead = new ArrayDeque<>();
+    private final Set<TypeUse> seen = new HashSet<>();
+    private final Set<TypeUse> seenHidden = new HashSet<>();
+    private final Set<String> reported = new HashSet<>();
+    private final List<Obstacle> obstacles = new ArrayList<>();
+    private final Set<String> declared = new LinkedHashSet<>();
+    private final Set<String> inherited = new LinkedHashSet<>();
+    private final Set<String> enums = new LinkedHashSet<>();
+
+    /** The packages of the walked object; null if only arguments are walked. */
+    private @Nullable Application application;
+
+    /**
+     * State that cannot be captured or saved, described in a sentence.
+     *
+     * @param certain whether the problem affects every instance of the type, rather than most instances
+     */
+    public record Obstacle(String message, boolean certain) {
+        /** Reports this obstacle: as an error if it is certain, otherwise as a warning. */
+        public void tell(Subject at, Problems problems) {
+            if (certain) {
+                problems.error(at, message);
+            } else {
+                problems.warning(WeaveCode.STATE_MAY_HOLD_LAMBDA, at, message);
+            }
+        }
+    }
+
+    /**
+     * A type that is still to be inspected.
+     *
+     * @param type the declared type, or one of its supertypes
+     * @param declared the type as declared
+     * @param remedy the fix to suggest if the type cannot be captured
+     * @param above whether {@code type} is a supertype of the declared type
+     * @param hidden whether the type is internal to a library, and so might not be part of the state; such a type is
+     *     never reported as an obstacle
+     */
+    private record Step(String path, TypeUse type, String declared, String remedy, boolean above, boolean hidden) {
+        Step(String path, TypeUse type, String declared, String remedy) {
+            this(path, type, declared, remedy, false, false);
+        }
+
+        Step inside(String path, TypeUse type) {
+            return new Step(path, type, type.display(), remedy, false, hidden);
+        }
+
+        Step as(TypeUse supertype) {
+            return new Step(path, supertype, declared, remedy, true, hidden);
+        }
+
+        Step hiddenIf(boolean more) {
+            return new Step(path, type, declared, remedy, above, hidden || more);
+        }
+    }
+
+    /** Creates a search for state that cannot be captured. */
+    static StateWalk captured(Types types) {
+        return new StateWalk(types, false, false);
+    }
+
+    /** Creates a search for state that cannot be captured, or cannot be written to a store. */
+    static StateWalk saved(Types types) {
+        return new StateWalk(types, true, false);
+    }
+
+    /** Returns the reasons why a workflow cannot record values of a type. */
+    public static List<Obstacle> recorded(Types types, String path, TypeUse value) {
+        StateWalk walk = new StateWalk(types, true, true);
+        walk.ahead.add(
+                new Step(path, value.bind(Map.of()), value.display(), "; use data, such as an id, a record or a list"));
+        return walk.obstacles().stream().filter(Obstacle::certain).toList();
+    }
+
+    private StateWalk(Types types, boolean saved, boolean recorded) {
+        this.types = types;
+        this.saved = saved;
+        this.recorded = recorded;
+    }
+
+    /** Adds an instance of a class as a root of the search. */
+    void object(ClassModel type) {
+        application = Application.of(type.name());
+        String name = simpleName(type);
+        TypeUse.Named use = new TypeUse.Named(type.name(), List.of());
+        String remedy = "; move the state into a class of its own";
+        supertypesAndFields(new Step(name, use, type.binaryName(), remedy), use, type);
+    }
+
+    /**
+     * Adds the arguments of a method as roots.
+     *
+     * @param orElse a remedy other than changing a parameter; may be empty
+     */
+    void arguments(MethodModel method, String orElse) {
+        List<TypeUse> parameters = Signatures.parameters(method);
+        for (int i = 0; i < parameters.size(); i++) {
+            TypeUse type = parameters.get(i).bind(Map.of());
+            if (saved && type instanceof TypeUse.Named named && Lambdas.isTask(named.name())) {
+                continue; // The check of @Journaled rejects this parameter.
+            }
+            String remedy = "; change parameter " + (i + 1) + orElse;
+            ahead.add(new Step("argument " + (i + 1), type, type.display(), remedy));
+        }
+    }
+
+    /**
+     * Returns the application's classes and interfaces that are declared types of fields, elements and arguments. Valid
+     * only after the search has run.
+     */
+    Set<String> declared() {
+        return declared;
+    }
+
+    /** Returns the superclasses of the declared types. Valid only after the search has run. */
+    Set<String> inherited() {
+        return inherited;
+    }
+
+    /**
+     * Returns the application's enums that are declared types of fields, elements and arguments. Valid only after the
+     * search has run.
+     */
+    Set<String> enums() {
+        return enums;
+    }
+
+    /** Runs the search, and returns the obstacles. */
+    List<Obstacle> obstacles() {
+        for (Step step = ahead.poll(); step != null; step = ahead.poll()) {
+            visit(step);
+        }
+        return obstacles;
+    }
+
+    private void visit(Step step) {
+        if (step.type() instanceof TypeUse.Array array) {
+            ahead.add(step.inside(step.path() + "[]", array.element()));
+        } else if (step.type() instanceof TypeUse.Named use) {
+            if (recorded && hasCodec(use.name())) {
+                return;
+            }
+            String whyNotSaved = recorded ? notRecorded(step, use.name()) : saved ? notSaved(use.name()) : null;
+            if (whyNotSaved != null) {
+                refuse(step, whyNotSaved);
+                return;
+            }
+            if (saved && Lambdas.mayBe(use.name())) {
+                warn(step);
+                return;
+            }
+            Verdict verdict = verdict(use.name());
+            switch (verdict.kind()) {
+                case SHARED -> {}
+                case REFUSED -> refuse(step, verdict.reason());
+                case CAPTURED -> elements(step, use);
+                case UNKNOWN -> lookInto(step, use);
+            }
+        }
+    }
+
+    private boolean hasCodec(String name) {
+        return types.index().services(StateCodec.class.getName()).stream().anyMatch(codec -> {
+            byte[] classFile = types.index().read(codec.name());
+            return classFile != null && new RawClassFile(classFile).hasTextBeginning(name);
+        });
+    }
+
+    private @Nullable String notRecorded(Step step, String name) {
+        if (!step.above() && Lambdas.isTask(name) && seen.isEmpty()) {
+            return "which is code";
+        }
+        if (isPlatform(name)) {
+            return !step.above() && UnsaveableState.isUnsupported(name) ? "which has no StateCodec" : notSaved(name);
+        }
+        for (AnnotationModel each :
+                types.index().find(name).map(ClassModel::annotations).orElse(List.of())) {
+            if (each.descriptor().endsWith("/persistence/Entity;")) {
+                return "which is a JPA entity";
+            }
+            if (each.descriptor().equals("Ldev/reknit/Checkpointed;")) {
+                return "which is a durable object";
+            }
+        }
+        return notSaved(name);
+    }
+
+    private @Nullable String notSaved(String name) {
+        if (name.startsWith("com/google/common/cache/") || name.startsWith("com/github/benmanes/caffeine/cache/")) {
+            return name.endsWith("Cache") ? "which is a cache" : null;
+        }
+        String own = NoData.why(name);
+        if (own != null || !isPlatform(name)) {
+            return own;
+        }
+        return supertypes(name)
+                .map(NoData::whyOfSubtypes)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Returns whether a class can be captured. A JDK class without a rule of its own is rejected if it has a supertype
+     * whose subtypes are all rejected.
+     */
+    private Verdict verdict(String name) {
+        Verdict own = CapturableTypes.verdict(Display.dotted(name));
+        if (own.kind() != Kind.UNKNOWN || !isPlatform(name)) {
+            return own;
+        }
+        return supertypes(name)
+                .map(each -> CapturableTypes.verdict(Display.dotted(each)))
+                .filter(each -> each.kind() == Kind.REFUSED)
+                .findFirst()
+                .orElse(own);
+    }
+
+    private Stream<String> supertypes(String name) {
+        return types.index().find(name).stream().flatMap(each -> new Hierarchy(each, types.index()).names());
+    }
+
+    private void lookInto(Step step, TypeUse.Named use) {
+        if (isPlatform(use.name())) {
+            if (types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map")) {
+                elements(step, use);
+            }
+            return;
+        }
+        ClassModel type = types.index().find(use.name()).orElse(null);
+        if (type != null && !step.above() && isForeign(use.name())) {
+            // The fields of a library's container class may not reveal the type of its elements.
+            boolean isContainer = types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map");
+            elements(step.hiddenIf(!isContainer), use);
+        }
+        if (type != null && (type.access() & (Opcodes.ACC_INTERFACE | Opcodes.ACC_ENUM)) == 0) {
+            supertypesAndFields(step, use, type);
+        } else if (type != null && type.isInterface() && !step.above()) {
+            declared.add(use.name());
+        } else if (type != null && !type.isInterface()) {
+            enums.add(use.name());
+        }
+    }
+
+    private boolean isForeign(String name) {
+        return !name.startsWith("dev/reknit/") && (application == null || !application.has(name));
+    }
+
+    /** Whether the runtime saves a class through the serialized form of a library, whatever its fields are. */
+    private boolean isSavedByForm(ClassModel type) {
+        return saved
+                && types.index().withSuperclasses(type).stream()
+                        .anyMatch(each -> isForeign(each.name())
+                                && !each.isWoven()
+                                && SerialForms.isDefined(each, types.index()));
+    }
+
+    /** Records an obstacle, unless the same field was already reported on a shorter path. */
+    private void refuse(Step step, String reason) {
+        if (!step.hidden() && reported.add(step.declared() + step.remedy())) {
+            obstacles.add(new Obstacle(
+                    step.path() + " is a " + step.declared() + ", " + reason + ", so it cannot be "
+                            + (saved ? "saved" : "captured") + step.remedy(),
+                    true));
+        }
+    }
+
+    private void warn(Step step) {
+        if (!step.hidden() && reported.add(step.declared() + step.remedy())) {
+            obstacles.add(new Obstacle(
+                    step.path() + " is a " + step.declared()
+                            + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
+                            + step.remedy().substring("; ".length()),
+                    false));
+        }
+    }
+
+    private void elements(Step step, TypeUse.Named use) {
+        boolean keyed = types.is(use.name(), "java/util/Map") && use.arguments().size() == 2;
+        for (int i = 0; i < use.arguments().size(); i++) {
+            String path = step.path() + (keyed && i == 0 ? ".key()" : "[]");
+            ahead.add(step.inside(path, use.arguments().get(i)));
+        }
+    }
+
+    private void supertypesAndFields(Step step, TypeUse.Named use, ClassModel type) {
+        if (seen.size() + seenHidden.size() >= MAX_USES
+                || seen.contains(use)
+                || !(step.hidden() ? seenHidden : seen).add(use)) {
+            return;
+        }
+        Signatures.Declaration declaration = Signatures.of(type);
+        Map<String, TypeUse> variables = declaration.arguments(use);
+        for (TypeUse.Named above : declaration.supertypes()) {
+            Verdict verdict = CapturableTypes.verdict(Display.dotted(above.name()));
+            if (verdict.kind() == Kind.SHARED) {
+                return;
+            }
+            ahead.add(step.as(above.bind(variables))
+                    .hiddenIf(!isPlatform(above.name()) && isSavedByForm(type) && !extendsMore(above.name())));
+        }
+        if (saved && extendsMore(type)) {
+            refuse(
+                    step,
+                    "which extends " + Display.dotted(String.valueOf(type.superName())) + " and inherits its state");
+        }
+        (step.above() ? inherited : declared).add(use.name());
+        boolean byForm = isSavedByForm(type);
+        boolean isLibrary = application != null && isForeign(type.name()) && !step.above();
+        for (FieldModel field : type.fields()) {
+            if (State.has(field)) {
+                TypeUse of = Signatures.of(field).bind(variables);
+                String remedy = "; make " + simpleName(type) + "." + field.name() + " @Ephemeral or transient";
+                if (field.isFinal() && field.descriptor().equals("Ljava/util/Comparator;")) {
+                    continue; // A lambda that the constructor sets is saved by the name of the field.
+                }
+                Step next = new Step(
+                        step.path() + "." + field.name(),
+                        of,
+                        of.display(),
+                        recorded || isLibrary ? step.remedy() : remedy);
+                ahead.add(next.hiddenIf(step.hidden() || byForm));
+            }
+        }
+    }
+
+    private boolean extendsMore(String name) {
+        return types.index().find(name).stream()
+                .flatMap(each -> types.index().withSuperclasses(each).stream())
+                .anyMatch(each -> extendsMore(each));
+    }
+
+    /** Returns whether a class extends a platform class that has state of its own. */
+    private static boolean extendsMore(ClassModel type) {
+        String parent = type.superName();
+        return parent != null && isPlatform(parent) && !CapturableTypes.holdsNothing(Display.dotted(parent));
+    }
+
+    private static boolean isPlatform(String name) {
+        return name.startsWith("java/") || name.startsWith("javax/") || name.startsWith("jdk/");
+    }
+
+    /** The name without package and enclosing classes. */
+    private static String simpleName(ClassModel type) {
+        String name = type.simpleName();
+        int nested = name.lastIndexOf('$') + 1;
+        return nested < name.length() && Character.isJavaIdentifierStart(name.charAt(nested))
+                ? name.substring(nested)
+                : name;
+    }
+}

@@ -1,0 +1,341 @@
+package dev.reknit.weaver.check.state;
+
+import dev.reknit.weaver.check.state.Initializer.Instruction;
+import dev.reknit.weaver.check.state.Initializer.Member;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.StackEffects;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.Label;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the initializers of transient fields that can also run for a recovered object, such as {@code new
+ * ReentrantLock()}. Every constructor must run the same initializer unconditionally, and must not use the field in any
+ * other way. The initializer may consist of constants, utility classes of the JDK, and other fields that have such an
+ * initializer.
+ *
+ * <p>A field that the class compares with null stays null, and a boolean field that the class assigns stays false,
+ * because code relies on these defaults to detect that it has to rebuild something.
+ */
+public final class TransientInitializers {
+    /** Classes that read no clock, start no thread and open nothing. */
+    private static final Pattern PURE = Pattern.compile(String.join(
+            "|",
+            "java/lang/(Object|String\\w*|ThreadLocal|Boolean|Character|Byte|Short|Integer|Long|Float|Double|ref/\\w*Reference\\w*)",
+            "java/util/(concurrent/)?\\w*(List|Set|Map|Queue|Deque)",
+            "java/util/(Arrays|Collections|Comparator|Hashtable|Locale|Optional|Random|SplittableRandom|Stack|Vector)",
+            "java/util/concurrent/(locks/.*|atomic/.*|Semaphore)",
+            "java/(util/regex|text|math|time/format|nio/charset)/.*",
+            "java/(nio/\\w+Buffer|time/Duration|security/SecureRandom|util/logging/Logger)",
+            "org/slf4j/LoggerFactory"));
+
+    private final ClassModel type;
+    private final ClassIndex index;
+    private final List<Map<String, Initializer>> constructors = new ArrayList<>();
+    private final Set<String> excluded = new HashSet<>();
+
+    /**
+     * Whether this instance looks for the initializers of saved fields, which may run any code but must not use the
+     * object.
+     */
+    private final boolean ofSaved;
+
+    private TransientInitializers(ClassModel type, ClassIndex index, boolean ofSaved) {
+        this.ofSaved = ofSaved;
+        this.type = type;
+        this.index = index;
+    }
+
+    /** Returns the initializers of an unwoven class, by field, in the order in which they run. */
+    public static Map<String, Initializer> of(ClassModel type, ClassIndex index) {
+        for (FieldModel each : type.fields()) {
+            if (TransientFields.isTransient(each)) {
+                return new TransientInitializers(type, index, false).find();
+            }
+        }
+        return Map.of();
+    }
+
+    /** Returns the initializers of saved fields that need neither the object nor an argument, by field. */
+    public static Map<String, Initializer> ofSaved(ClassModel type, ClassIndex index) {
+        return new TransientInitializers(type, index, true).find();
+    }
+
+    private boolean isAllowed(String owner) {
+        return ofSaved || PURE.matcher(owner).matches();
+    }
+
+    private Map<String, Initializer> find() {
+        CodeUses.read(
+                index,
+                type.name(),
+                each -> each.startsWith("<init>") ? new Constructor() : ofSaved ? null : new Method());
+        Map<String, Initializer> found = new LinkedHashMap<>();
+        if (!constructors.isEmpty()) {
+            constructors.get(0).forEach((field, initializer) -> {
+                if (!excluded.contains(field)
+                        && type.field(field)
+                                .filter(each -> ofSaved ? State.has(each) : TransientFields.isTransient(each))
+                                .isPresent()
+                        && found.keySet().containsAll(fieldsRead(initializer))
+                        && constructors.stream().allMatch(each -> initializer.equals(each.get(field)))) {
+                    found.put(field, initializer);
+                }
+            });
+        }
+        return found;
+    }
+
+    private static List<String> fieldsRead(Initializer initializer) {
+        return initializer.code().stream()
+                .filter(each -> each.opcode() == Opcodes.GETFIELD)
+                .map(each -> ((Member) each.operand()).name())
+                .toList();
+    }
+
+    /** Excludes the fields whose default value has a meaning. */
+    private final class Method extends MethodVisitor {
+        private @Nullable String loaded;
+
+        Method() {
+            super(OpenedClassReader.ASM_API);
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            loaded = opcode == Opcodes.GETFIELD && owner.equals(type.name()) ? name : null;
+            if (opcode == Opcodes.PUTFIELD && owner.equals(type.name()) && descriptor.equals("Z")) {
+                excluded.add(name);
+            }
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            tested(owner.equals("java/util/Objects") || name.equals("ofNullable"));
+        }
+
+        @Override
+        public void visitJumpInsn(int opcode, Label label) {
+            tested(opcode == Opcodes.IFNULL || opcode == Opcodes.IFNONNULL);
+        }
+
+        private void tested(boolean againstNull) {
+            // Only a non-final field is excluded, because code cannot rebuild a final field after finding it null.
+            if (againstNull
+                    && loaded != null
+                    && type.field(loaded).filter(FieldModel::isFinal).isEmpty()) {
+                excluded.add(loaded);
+            }
+            loaded = null;
+        }
+    }
+
+    /** Collects the instructions after each {@code aload_0}, until one of them is not allowed in an initializer. */
+    private final class Constructor extends MethodVisitor {
+        private final Map<String, Initializer> assigned = new LinkedHashMap<>();
+        private final List<Instruction> code = new ArrayList<>();
+        private final Set<Label> skippedTo = new HashSet<>();
+        private final Set<Label> passed = new HashSet<>();
+
+        /**
+         * The number of stack slots above the object whose field is assigned; negative outside a candidate initializer.
+         */
+        private int depth = -1;
+
+        /** Whether the last instruction loaded {@code this} inside a candidate initializer. */
+        private boolean hasThis;
+
+        private boolean mayHaveReturned;
+        private boolean delegates;
+        private int unconstructed;
+
+        Constructor() {
+            super(OpenedClassReader.ASM_API);
+        }
+
+        private void add(int opcode, Object operand, int taken, int left) {
+            code.add(new Instruction(opcode, operand));
+            if (depth < taken || hasThis) {
+                reject();
+            } else {
+                depth += left - taken;
+            }
+        }
+
+        private void reject() {
+            excluded.addAll(fieldsRead(new Initializer(code)));
+            reset();
+        }
+
+        private void reset() {
+            code.clear();
+            depth = -1;
+            hasThis = false;
+        }
+
+        @Override
+        public void visitVarInsn(int opcode, int local) {
+            if (opcode != Opcodes.ALOAD || local != 0) {
+                reject();
+            } else if (depth < 0) {
+                depth = 0;
+            } else {
+                add(opcode, local, 0, 1);
+                hasThis = depth > 0;
+            }
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            Member field = new Member(owner, name, descriptor, false);
+            int size = Type.getType(descriptor).getSize();
+            boolean own = owner.equals(type.name());
+            if (opcode == Opcodes.GETSTATIC && (isAllowed(owner) || isEnumConstant(field))) {
+                add(opcode, field, 0, size);
+            } else if (own && opcode == Opcodes.GETFIELD && hasThis && !ofSaved) {
+                hasThis = false;
+                add(opcode, field, 1, size);
+            } else if (own && opcode == Opcodes.PUTFIELD && depth == size && isFirstAndCertain(name)) {
+                code.add(new Instruction(opcode, field));
+                assigned.put(name, new Initializer(List.copyOf(code)));
+                reset();
+            } else {
+                if (own && (!ofSaved || opcode == Opcodes.PUTFIELD)) {
+                    excluded.add(name);
+                }
+                reject();
+            }
+        }
+
+        private boolean isFirstAndCertain(String field) {
+            return !hasThis
+                    && !delegates
+                    && !mayHaveReturned
+                    && passed.containsAll(skippedTo)
+                    && !assigned.containsKey(field);
+        }
+
+        private boolean isEnumConstant(Member field) {
+            return index.find(field.owner())
+                    .flatMap(each -> each.field(field.name()))
+                    .filter(each -> (each.access() & Opcodes.ACC_ENUM) != 0)
+                    .isPresent();
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (name.equals("<init>") && unconstructed > 0) {
+                unconstructed--;
+            } else if (name.equals("<init>")) {
+                delegates = owner.equals(type.name());
+            }
+            if (isAllowed(owner)) {
+                int sizes = Type.getArgumentsAndReturnSizes(descriptor);
+                int taken = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
+                add(opcode, new Member(owner, name, descriptor, isInterface), taken, sizes & 3);
+            } else {
+                reject();
+            }
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            mayHaveReturned |= opcode == Opcodes.RETURN;
+            if (opcode == Opcodes.DUP) {
+                add(opcode, 0, 1, 2);
+            } else if (opcode <= Opcodes.SASTORE || (ofSaved && opcode >= Opcodes.IADD && opcode <= Opcodes.I2S)) {
+                // Constants, array elements and arithmetic.
+                add(opcode, 0, StackEffects.taken(opcode), StackEffects.left(opcode));
+            } else {
+                reject();
+            }
+        }
+
+        @Override
+        public void visitIntInsn(int opcode, int operand) {
+            add(opcode, operand, opcode == Opcodes.NEWARRAY ? 1 : 0, 1);
+        }
+
+        @Override
+        public void visitLdcInsn(Object value) {
+            add(Opcodes.LDC, value, 0, value instanceof Long || value instanceof Double ? 2 : 1);
+        }
+
+        @Override
+        public void visitTypeInsn(int opcode, String name) {
+            unconstructed += opcode == Opcodes.NEW ? 1 : 0;
+            if (opcode == Opcodes.INSTANCEOF) {
+                reject();
+            } else {
+                add(opcode, name, opcode == Opcodes.NEW ? 0 : 1, 1);
+            }
+        }
+
+        @Override
+        public void visitMultiANewArrayInsn(String descriptor, int dimensions) {
+            reject();
+        }
+
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            if (ofSaved) {
+                int sizes = Type.getArgumentsAndReturnSizes(descriptor);
+                add(
+                        Opcodes.INVOKEDYNAMIC,
+                        new Initializer.CallSite(name, descriptor, bootstrap, List.of(arguments)),
+                        (sizes >> 2) - 1,
+                        sizes & 3);
+            } else {
+                reject();
+            }
+        }
+
+        @Override
+        public void visitJumpInsn(int opcode, Label label) {
+            branch(label);
+        }
+
+        @Override
+        public void visitTableSwitchInsn(int min, int max, Label otherwise, Label... labels) {
+            branch(otherwise, labels);
+        }
+
+        @Override
+        public void visitLookupSwitchInsn(Label otherwise, int[] keys, Label[] labels) {
+            branch(otherwise, labels);
+        }
+
+        private void branch(Label target, Label... others) {
+            skippedTo.add(target);
+            skippedTo.addAll(List.of(others));
+            reject();
+        }
+
+        @Override
+        public void visitLabel(Label label) {
+            passed.add(label);
+            reject();
+        }
+
+        @Override
+        public void visitEnd() {
+            if (!delegates) {
+                constructors.add(assigned);
+            }
+        }
+    }
+}

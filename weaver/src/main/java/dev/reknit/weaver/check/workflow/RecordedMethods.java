@@ -1,0 +1,234 @@
+package dev.reknit.weaver.check.workflow;
+
+import dev.reknit.Step;
+import dev.reknit.Workflow;
+import dev.reknit.weaver.check.Hierarchy;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.state.AtomicCheck;
+import dev.reknit.weaver.check.state.JournaledCheck;
+import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Declarations;
+import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.WorkflowMethods;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import net.bytebuddy.jar.asm.Opcodes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the steps and undo methods of a class, and checks their overrides. An override of a step is also a step, since
+ * each replay would otherwise run it again. An override of a workflow must be annotated itself, because its annotations
+ * determine the stored name and key. Not thread-safe.
+ */
+public final class RecordedMethods {
+    private static final AnnotationModel UNDO = new AnnotationModel(WorkflowMethods.STEP, Map.of());
+
+    private final ClassModel type;
+    private final ClassIndex index;
+    private final Declarations declarations;
+    private final List<MethodModel> declared;
+
+    /** The recorded methods of the supertypes, nearest supertype first. */
+    private final List<Inherited> inherited = new ArrayList<>();
+
+    /** A workflow, step or undo method of a supertype. */
+    private record Inherited(
+            ClassModel owner, MethodModel method, @Nullable AnnotationModel step) {
+        String display() {
+            return Surroundings.simpleName(owner.name()) + "." + method.display();
+        }
+    }
+
+    /** Reads the annotated supertypes of a class. */
+    public RecordedMethods(ClassModel type, ClassIndex index) {
+        this.type = type;
+        this.index = index;
+        declarations = new Declarations(type, index);
+        declared = WorkflowMethods.of(type);
+        for (ClassModel owner : declarations.supertypes()) {
+            List<MethodModel> annotated = WorkflowMethods.of(owner);
+            for (MethodModel each : owner.methods()) {
+                AnnotationModel step = declaredStep(each, annotated);
+                if ((step != null || isWorkflow(each)) && isVirtual(each) && isVisible(owner, each)) {
+                    inherited.add(new Inherited(owner, each, step));
+                }
+            }
+        }
+    }
+
+    /** Returns whether the subject is a workflow step, or the undo method of a step. */
+    public static boolean isStep(Subject subject) {
+        MethodModel method = subject.method();
+        return method != null && new RecordedMethods(subject.type(), subject.index()).step(method) != null;
+    }
+
+    /**
+     * Returns the annotation that makes a method a step, or null if the method is not a step. For an undo method,
+     * returns an annotation without values.
+     */
+    public @Nullable AnnotationModel step(MethodModel method) {
+        AnnotationModel step = declaredStep(method, declared);
+        return step != null ? step : inheritedStep(method);
+    }
+
+    /** Returns whether a method is a workflow but not a step, so that its body is replayed. */
+    public boolean isReplayed(MethodModel method) {
+        return isWorkflow(method) && step(method) == null;
+    }
+
+    /** Returns whether a method is a workflow or a step, and not merely an undo method, whose result is dropped. */
+    public boolean recordsResult(MethodModel method) {
+        AnnotationModel step = step(method);
+        return isWorkflow(method) || (step != null && step != UNDO);
+    }
+
+    /** Returns whether a step overrides another step that has the named undo method. */
+    boolean inheritsUndo(MethodModel method, String undo) {
+        AnnotationModel step = inheritedStep(method);
+        return step != null && undo.equals(step.values().get("undo"));
+    }
+
+    /** Rejects an override that would lose a guarantee of the overridden method. */
+    public void checkOverride(MethodModel method, Problems problems) {
+        List<Inherited> overridden = overridden(method);
+        for (Inherited each : overridden) {
+            String loss = loss(each, method, each == overridden.get(0));
+            if (loss != null) {
+                problems.error(subject(method, each), "overrides " + each.display() + ", but " + loss);
+                return;
+            }
+        }
+    }
+
+    private @Nullable String loss(Inherited above, MethodModel method, boolean nearest) {
+        if (isWorkflow(above.method) && !isWorkflow(method)) {
+            return "would not be resumed; annotate it with @Workflow, too";
+        }
+        if (isWorkflow(above.method)
+                && !above.method.keys().isEmpty()
+                && method.keys().isEmpty()) {
+            return "would start a new run for each call; repeat its @Key";
+        }
+        if (above.step == null) {
+            return null;
+        }
+        if (isAtomic(new Declarations(above.owner, index), above.method) && !isAtomic(declarations, method)) {
+            return "would not commit with its record; annotate it with @Atomic or @Journaled, too";
+        }
+        Object undo = above.step.values().getOrDefault("undo", "");
+        AnnotationModel own = method.annotation(WorkflowMethods.STEP).orElse(null);
+        return nearest && own != null && !undo.equals("") && !own.values().containsKey("undo")
+                ? "would not be compensated; write undo = \"" + undo + "\", or undo = \"\" if that is intended"
+                : null;
+    }
+
+    /** Rejects a class that implements an interface's step with an unrecorded method inherited from a superclass. */
+    public void checkImplementations(Problems problems) {
+        for (Inherited each : inherited) {
+            if (each.owner.isInterface()) {
+                checkImplementation(each, problems);
+            }
+        }
+    }
+
+    private void checkImplementation(Inherited above, Problems problems) {
+        for (ClassModel owner : index.withSuperclasses(type)) {
+            for (MethodModel each : owner.methods()) {
+                if (overrides(owner, each, above)) {
+                    AnnotationModel step = new RecordedMethods(owner, index).step(each);
+                    boolean recorded = isWorkflow(above.method) ? isWorkflow(each) : step != null;
+                    if (owner != type && !recorded && !each.has(Opcodes.ACC_ABSTRACT)) {
+                        problems.error(
+                                subject(null, above),
+                                "implements " + above.display() + " by a method of "
+                                        + Surroundings.simpleName(owner.name())
+                                        + ", which is not recorded; override it here");
+                    }
+                    return;
+                }
+            }
+        }
+    }
+
+    private Subject subject(@Nullable MethodModel method, Inherited above) {
+        Optional<AnnotationModel> workflow = above.method.annotation(WorkflowMethods.WORKFLOW);
+        AnnotationValues values =
+                new AnnotationValues(workflow.isPresent() ? Workflow.class : Step.class, workflow.orElse(UNDO));
+        return new Subject(type, method, null, values, index);
+    }
+
+    private static @Nullable AnnotationModel declaredStep(MethodModel method, List<MethodModel> annotated) {
+        AnnotationModel own = method.annotation(WorkflowMethods.STEP).orElse(null);
+        for (MethodModel each : annotated) {
+            if (own == null && WorkflowMethods.undoes(method, each)) {
+                return UNDO;
+            }
+        }
+        return own;
+    }
+
+    private @Nullable AnnotationModel inheritedStep(MethodModel method) {
+        for (Inherited each : overridden(method)) {
+            if (each.step != null) {
+                return each.step;
+            }
+        }
+        return null;
+    }
+
+    private List<Inherited> overridden(MethodModel method) {
+        List<Inherited> found = new ArrayList<>();
+        for (Inherited each : inherited) {
+            if (overrides(type, method, each)) {
+                found.add(each);
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Returns whether a method overrides an inherited method. Inspecting bridge methods is not enough: they may be in a
+     * superclass, and the code of other classes is not read.
+     */
+    private boolean overrides(ClassModel owner, MethodModel method, Inherited above) {
+        if (!method.name().equals(above.method.name()) || !isVirtual(method)) {
+            return false;
+        }
+        Hierarchy hierarchy = new Hierarchy(type, index);
+        return declarations.isImplementedBy(above.method, method)
+                || Arrays.equals(
+                        hierarchy.inherited(owner, method).parameters(),
+                        hierarchy.inherited(above.owner, above.method).parameters());
+    }
+
+    private boolean isVisible(ClassModel owner, MethodModel method) {
+        return method.has(Opcodes.ACC_PUBLIC)
+                || method.has(Opcodes.ACC_PROTECTED)
+                || packageOf(owner).equals(packageOf(type));
+    }
+
+    private static String packageOf(ClassModel type) {
+        return type.name().substring(0, type.name().lastIndexOf('/') + 1);
+    }
+
+    private static boolean isVirtual(MethodModel method) {
+        return (method.access() & (Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC)) == 0;
+    }
+
+    private static boolean isWorkflow(MethodModel method) {
+        return method.annotation(WorkflowMethods.WORKFLOW).isPresent();
+    }
+
+    private static boolean isAtomic(Declarations of, MethodModel method) {
+        return of.find(method, AtomicCheck.ANNOTATION).isPresent()
+                || of.find(method, JournaledCheck.ANNOTATION).isPresent();
+    }
+}

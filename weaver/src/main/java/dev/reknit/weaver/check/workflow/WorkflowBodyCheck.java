@@ -1,0 +1,176 @@
+package dev.reknit.weaver.check.workflow;
+
+import dev.reknit.Retry;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.MemberAccesses.Access;
+import dev.reknit.weaver.check.Outside;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Shape;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.Declarations;
+import dev.reknit.weaver.model.HandledCalls;
+import dev.reknit.weaver.model.Marks;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that the body of a workflow, with the methods that it calls, can be replayed. */
+final class WorkflowBodyCheck {
+    /** The workflow engine releases the thread only for waits that are longer than this limit. */
+    private static final int MAX_THREAD_WAIT_SECONDS = 10;
+
+    private static final Set<String> WAITS = Set.of("sleep", "receive");
+
+    private static final Pattern MUTATORS =
+            Pattern.compile("(add|put|remove|retain|replace|offer|poll|compute|set|getAnd|increment|decrement).*"
+                    + "|clear|push|pop|merge|sort|append|insert|.*And[GS]et");
+
+    private final Subject subject;
+    private final Problems problems;
+    private final WorkflowCalls calls;
+    private final List<Access> body;
+
+    WorkflowBodyCheck(Subject subject, Problems problems) {
+        this.subject = subject;
+        this.problems = problems;
+        calls = new WorkflowCalls(subject);
+        body = calls.reach(calls.of(subject));
+    }
+
+    void check() {
+        new ParallelSteps(subject, calls).check(body, problems);
+        new MissedCatches(subject, calls).check(body, problems);
+        checkWaits();
+        checkFields();
+        for (Access each : body) {
+            if (!each.use.isField()
+                    && !Outside.place(each.use.owner(), each.use.name()).isEmpty()) {
+                problems.warning(
+                        WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
+                        subject,
+                        "repeats " + each.use.name() + " in each replay; move that into a step");
+            }
+        }
+    }
+
+    private void checkWaits() {
+        String member = subject.guarded().name() + subject.guarded().descriptor();
+        Set<String> handled = new HashSet<>();
+        CodeUses.read(
+                subject.index(),
+                subject.type().name(),
+                each -> each.equals(member) ? new HandledCalls(null, handled) : null);
+        for (Access each : body) {
+            String name = each.use.name();
+            boolean waits = each.use.owner().equals(WorkflowCalls.WORKFLOWS) && WAITS.contains(name);
+            if ((waits
+                            || calls.step(each)
+                                    .filter(WorkflowBodyCheck::hasLongDelay)
+                                    .isPresent())
+                    && (each.isLambda()
+                            || handled.contains(name)
+                            || !calls.of(subject).contains(each))) {
+                problems.warning(
+                        WeaveCode.ATTRIBUTE_INEFFECTIVE,
+                        subject,
+                        "keeps its thread during " + (waits ? "Workflows." + name : "the retry delays of " + name)
+                                + "; call it in the method itself, outside of lambdas, try-finally,"
+                                + " catch (Throwable), resources and monitors");
+            }
+        }
+    }
+
+    private static boolean hasLongDelay(Subject step) {
+        AnnotationValues retry = new Declarations(step.type(), step.index())
+                .find(step.guarded(), Type.getDescriptor(Retry.class))
+                .map(each -> new AnnotationValues(Retry.class, each.annotation()))
+                .filter(each ->
+                        Shape.fits(new Subject(step.type(), step.method(), null, each, step.index()), new Problems()))
+                .orElse(null);
+        if (retry == null || retry.number("maxRetries") == 0) {
+            return false;
+        }
+        double delay = retry.number("delay");
+        if (!retry.constant("backoff").equals("FIXED")) {
+            double factor =
+                    retry.constant("backoff").equals("EXPONENTIAL") ? retry.real("factor") : (1 + Math.sqrt(5)) / 2;
+            long retries = retry.number("maxRetries") < 0 ? Integer.MAX_VALUE : retry.number("maxRetries");
+            delay = Math.min(retry.number("maxDelay"), delay * Math.pow(factor, retries - 1));
+        }
+        Duration unit = ChronoUnit.valueOf(retry.constant("delayUnit")).getDuration();
+        return delay * (unit.getSeconds() + unit.getNano() / 1e9) > MAX_THREAD_WAIT_SECONDS;
+    }
+
+    private void checkFields() {
+        Set<Access> reads = new HashSet<>(body);
+        for (Access each : body) {
+            if (!each.resultUsed) {
+                reads.remove(changedField(each));
+            }
+        }
+        Set<String> read = new HashSet<>();
+        reads.stream().filter(each -> each.use.isField()).forEach(each -> read.add(declaration(each.use)));
+        for (Subject step : body.stream()
+                .flatMap(each -> calls.step(each).stream())
+                .distinct()
+                .toList()) {
+            for (Access each : calls.reach(calls.of(step))) {
+                Access field = changedField(each);
+                // Ignore a change that the workflow body also makes, such as a lazy initialization, because a replay
+                // repeats that change.
+                if (field != null
+                        && isOfReceiver(field.use, step)
+                        && read.contains(declaration(field.use))
+                        && !body.contains(each)) {
+                    problems.warning(
+                            WeaveCode.REPLAY_USES_UNSAVED_FIELD,
+                            subject,
+                            "reads the field " + field.use.name() + ", which the step "
+                                    + step.guarded().name()
+                                    + " does not change in a replay; return the value from the step");
+                }
+            }
+        }
+    }
+
+    /** Returns the field that an instruction assigns, or whose collection, builder or atomic it modifies. */
+    private static @Nullable Access changedField(Access access) {
+        if (access.use.isField()) {
+            return access.isWrite() ? access : null;
+        }
+        String owner = access.use.owner();
+        return (owner.startsWith("java/util/") || owner.startsWith("java/lang/StringBu"))
+                        && MUTATORS.matcher(access.use.name()).matches()
+                        && access.origin instanceof Access field
+                        && field.use.isField()
+                ? field
+                : null;
+    }
+
+    /**
+     * Returns whether a field belongs to the step's own class or a supertype. Fields of other classes mostly belong to
+     * results, which are recorded.
+     */
+    private boolean isOfReceiver(Use field, Subject step) {
+        return !field.name().startsWith(Marks.PREFIX)
+                && subject.types().is(step.type().name(), field.owner());
+    }
+
+    private String declaration(Use field) {
+        return calls.supertypes(field.owner())
+                        .filter(each -> each.field(field.name()).isPresent())
+                        .map(ClassModel::name)
+                        .findFirst()
+                        .orElse(field.owner())
+                + "." + field.name();
+    }
+}
