@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -11,24 +12,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Opens the store in {@code src/test/resources/a733de17.zip}. That release wrote it with the program {@code earlier} and
- * the argument {@code write}: under its agent, which wove the libraries, and with classes that fell back to replay.
- */
+/** Opens the stores in {@code src/test/resources}, each of which is named after the release that wrote it. */
 @Tag("integration")
 class EarlierStoresTest {
     @TempDir
     Path folder;
 
+    /**
+     * The release ran the program {@code earlier} with the argument {@code write}: under its agent, which wove the
+     * libraries, and with classes that fell back to replay.
+     */
     @ParameterizedTest
     @EnumSource
     void wovenLibraryObjectsAndReplayedCalls_openAndContinue(Program.Way way) throws Exception {
-        try (FileSystem fixture = FileSystems.newFileSystem(Path.of("src/test/resources/a733de17.zip"))) {
-            Path store = Files.createDirectory(folder.resolve("reknit-store"));
-            for (Path each : Program.files(fixture.getPath("/"))) {
-                Files.copy(each, store.resolve(each.getFileName().toString()));
-            }
-        }
+        unpack("a733de17");
         Program program = new Program(way, folder, "earlier");
 
         assertThat(program.run("Earlier", "continue"))
@@ -39,5 +36,27 @@ class EarlierStoresTest {
                 .containsExactly(
                         "EUR 6.00 USD 9.00 {\"n1\":1.10,\"n2\":2.10,\"none\":null,\"n3\":3.10} {1,2,3} 3 {n1=1.0, n2=2.0, n3=3.0} (n3, 3) [1..3]",
                         "[a, bb, ccc] replayed 0");
+    }
+
+    /**
+     * The release ran the program {@code libraries} with the arguments {@code 0 2 exit} and then {@code 2 3 kill}, so
+     * the store has a checkpoint and later records. The program compares each field with a twin.
+     */
+    @ParameterizedTest
+    @EnumSource
+    void serializedFormsOfLibraryObjects_openAndContinue(Program.Way way) throws Exception {
+        unpack("965233e2");
+
+        assertThat(new Program(way, folder, "libraries", "dependency").run("Libraries", "3", "4", "exit"))
+                .containsExactly("checked 4");
+    }
+
+    private void unpack(String release) throws IOException {
+        try (FileSystem fixture = FileSystems.newFileSystem(Path.of("src/test/resources", release + ".zip"))) {
+            Path store = Files.createDirectory(folder.resolve("reknit-store"));
+            for (Path each : Program.files(fixture.getPath("/"))) {
+                Files.copy(each, store.resolve(each.getFileName().toString()));
+            }
+        }
     }
 }

@@ -90,6 +90,10 @@ public final class Console {
             case "get", "set" -> register(with);
             case "policies" -> new Policies().run();
             case "classified" -> new Classified().run();
+            case "tuned" -> new Tuned().run();
+            case "join" -> done(() -> directory().join(with[0]));
+            case "leave" -> done(() -> Directory.leave(directory(), with[0]));
+            case "directory" -> directory() + "\n" + Carts.list();
             case "fill" -> done(() -> Carts.fill(Integer.parseInt(with[0]), with[1]));
             case "remove" -> done(() -> Carts.remove(with[0]));
             case "carts" -> Carts.list();
@@ -97,6 +101,11 @@ public final class Console {
             case "start" -> done(() -> Orders.start(with[0]));
             case "run" -> Orders.find(with[0]).state();
             case "result" -> String.valueOf(Orders.find(with[0]).await(Duration.ofMinutes(5)));
+            case "serve-approvals" -> done(() -> Workflows.serve(Approvals.class));
+            case "claim" -> done(() -> Approvals.start(with[0]));
+            case "send" -> Approvals.send(with[0], with[1], with[2]);
+            case "approval" -> String.valueOf(Approvals.find(with[0]).await(Duration.ofMinutes(5)));
+            case "approval-state" -> Approvals.find(with[0]).state();
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };
@@ -166,6 +175,10 @@ public final class Console {
 
     private Audit audit() {
         return once("audit", Audit::new);
+    }
+
+    private Directory directory() {
+        return once("directory", Directory::new);
     }
 
     private Tickets tickets() {

@@ -102,7 +102,7 @@ final class Orders {
         }
     }
 
-    private static void record(String order, String step) {
+    static void record(String order, String step) {
         try {
             Files.writeString(
                     Path.of("effects.txt"),

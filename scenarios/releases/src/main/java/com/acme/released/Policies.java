@@ -88,7 +88,7 @@ final class Policies {
                 "locked " + (Teller.locked(() -> {}) > 0));
     }
 
-    private static String outcome(Callable<String> call) {
+    static String outcome(Callable<String> call) {
         try {
             return call.call();
         } catch (Exception e) {

@@ -44,6 +44,9 @@ public final class Freeze {
                 case "packs" -> freeze.packs();
                 case "runs" -> freeze.runs();
                 case "shared" -> freeze.shared();
+                case "directory" -> freeze.directory();
+                case "messages" -> freeze.messages();
+                case "shared-messages" -> freeze.sharedMessages();
                 default -> throw new IllegalArgumentException("Unknown fixture: " + name);
             }
             freeze.pack(name);
@@ -242,6 +245,39 @@ public final class Freeze {
             application.awaitResult("run " + key, keyStateStep[1]);
         }
         Files.delete(folder.resolve("outage"));
+    }
+
+    /** Leaves a checkpoint, and a journal of several segments that ends with a removal in a transaction. */
+    private void directory() throws IOException {
+        try (Application application = start()) {
+            application.run("join user1", "checkpoint", "join zoe", "join user0");
+            for (int round = 0; round < 3; round++) {
+                application.run("fill 3 " + "x".repeat(10_000), "remove user0", "remove user1", "remove user2");
+            }
+            expect("directory", application.run("fill 3 tea", "leave user1", "directory"));
+        }
+    }
+
+    /** Leaves a waiting run with a received and an unread message, and a message for a key without a run. */
+    private void messages(String... settings) throws IOException {
+        try (Application application = start(settings)) {
+            application.run("serve-approvals", "claim open", "send open vote ann");
+            Path effects = folder.resolve("effects.txt");
+            await().until(() ->
+                    Files.exists(effects) && Files.readString(effects).contains("open count"));
+            application.awaitResult("approval-state open", "WAITING");
+            application.run("send open vote bob", "send early vote cy");
+            application.awaitResult("approval-state open", "WAITING");
+        }
+    }
+
+    private void sharedMessages() throws Exception {
+        try (PostgresServer server = new PostgresServer()) {
+            Setup.connect(folder, server);
+            messages(Setup.database(true));
+            dump(server);
+            Files.delete(folder.resolve(Setup.SERVICE_FILE));
+        }
     }
 
     private void dump(PostgresServer server) throws IOException, InterruptedException {

@@ -28,6 +28,12 @@ record Release(Path folder) {
         return all().stream().filter(each -> !each.toString().equals("3702339")).toList();
     }
 
+    static List<Release> since965233e2() throws IOException, URISyntaxException {
+        return sinceFormat4().stream()
+                .filter(each -> !each.toString().equals("a733de17"))
+                .toList();
+    }
+
     static List<Release> recent() throws IOException, URISyntaxException {
         return Boolean.getBoolean("reknit.slow") ? all() : sinceFormat4();
     }

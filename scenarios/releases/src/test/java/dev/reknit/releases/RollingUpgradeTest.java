@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills and replaces one member of an earlier release after the other, while the other two take calls. The property names
- * the class path of 3702339 or a733de17.
+ * the class path of 3702339 or a later release.
  */
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)

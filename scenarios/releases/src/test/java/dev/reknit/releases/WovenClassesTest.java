@@ -45,6 +45,19 @@ class WovenClassesTest {
         }
     }
 
+    @Since965233e2
+    void laterAttributes_takeEffect(Release release, @TempDir Path folder) throws IOException {
+        try (Application application = new Application(release.wovenClasses(), folder)) {
+            assertThat(application.run("tuned").lines())
+                    .containsExactly(
+                            "attempt 2 down",
+                            "breaker IllegalStateException CircuitBreakerOpenException",
+                            "permits admitted RateLimitException",
+                            "detached CompletionException false",
+                            "executor own own");
+        }
+    }
+
     @EachRelease
     void fixture_usesEveryAnnotationOfItsRelease(Release release) throws IOException {
         StringBuilder classFiles = new StringBuilder();
