@@ -34,7 +34,8 @@
         <module>maven-plugin</module>
         <module>extensions</module>
         <module>distribution</module>
-        <!-- Not published, but Maven resolves it as a test dependency of reknit-jdbc even when tests are skipped. -->
+        <!-- Not published, but Maven resolves them as test dependencies even when tests are skipped. -->
+        <module>scenarios/launcher</module>
         <module>scenarios/postgres</module>
     </modules>
 
@@ -209,6 +210,11 @@
             <dependency>
                 <groupId>dev.reknit</groupId>
                 <artifactId>reknit-cluster</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-test-launcher</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <!-- What code woven by AspectJ calls; the aspect library is written against it. -->

@@ -198,5 +198,10 @@
             <version>11.14.1</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-test-launcher</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>

@@ -2,6 +2,7 @@ package dev.reknit.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -14,12 +15,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A JVM that a test starts. */
 final class Program {
     private static final long LONGEST_SECONDS = 180;
 
-    private final Path java;
+    private final Path javaHome;
     private final List<String> options = new ArrayList<>();
     private final List<String> main = new ArrayList<>();
     private final List<String> arguments = new ArrayList<>();
@@ -34,7 +36,7 @@ final class Program {
     }
 
     private Program(Path javaHome) {
-        this.java = javaHome.resolve("bin").resolve("java");
+        this.javaHome = javaHome;
     }
 
     static Program java() {
@@ -102,15 +104,11 @@ final class Program {
     }
 
     Running start() throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(java.toString());
-        if (!Boolean.getBoolean("reknit.slow")) {
-            command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        }
-        command.addAll(options);
-        command.addAll(main);
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
+        ProcessBuilder builder = ChildJvm.java(javaHome)
+                .shortLived(!Boolean.getBoolean("reknit.slow"))
+                .options(options)
+                .command(Stream.concat(main.stream(), arguments.stream()).toList())
+                .directory(folder.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("JAVA_") || name.startsWith("JDK_"));
         return new Running(builder.start());
     }

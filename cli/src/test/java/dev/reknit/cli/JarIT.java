@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.FolderStore;
@@ -23,20 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** The jar as it is shipped, on a folder and on a program that runs. */
 @Timeout(240)
 class JarIT {
-    private static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     @TempDir
     Path folder;
 
     private static Shelf.Said reknit(Object... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(JAVA, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-jar", System.getProperty("reknit.jar")));
+        List<String> command = new ArrayList<>(List.of("-jar", System.getProperty("reknit.jar")));
         for (Object each : arguments) {
             command.add(each.toString());
         }
         Path err = Path.of(System.getProperty("java.io.tmpdir"), "reknit-it-" + System.nanoTime());
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(err.toFile());
+        ProcessBuilder builder = ChildJvm.java().command(command).redirectError(err.toFile());
         builder.environment().put("LC_ALL", "C"); // as cron and many containers have it
         Process process = builder.start();
         process.getOutputStream().close();
@@ -78,8 +76,8 @@ class JarIT {
 
     @Test
     void runningProgram_tellsItsStatusAndWritesCheckpoints() throws Exception {
-        Process program = new ProcessBuilder(
-                        JAVA, "-cp", System.getProperty("java.class.path"), Running.class.getName(), folder.toString())
+        Process program = ChildJvm.java()
+                .main(Running.class, folder)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = program.inputReader(StandardCharsets.UTF_8)) {
@@ -109,8 +107,8 @@ class JarIT {
 
     @Test
     void programWithoutStore_tellsItsStatus() throws Exception {
-        Process program = new ProcessBuilder(
-                        JAVA, "-cp", System.getProperty("java.class.path"), Calling.class.getName())
+        Process program = ChildJvm.java()
+                .main(Calling.class)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = program.inputReader(StandardCharsets.UTF_8)) {

@@ -2,6 +2,7 @@ package dev.reknit.benchmarks.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -17,15 +18,9 @@ class WorkflowsRunTest {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void shortestTurns_verifyEachContender(@TempDir Path folder) throws Exception {
         Path output = folder.resolve("output");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process run = new ProcessBuilder(
-                        java,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        WorkflowsRun.class.getName(),
-                        "0",
-                        "dbos,postgres,folder",
-                        "1,16")
+        Process run = ChildJvm.java()
+                .shortLived(false)
+                .main(WorkflowsRun.class, "0", "dbos,postgres,folder", "1,16")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

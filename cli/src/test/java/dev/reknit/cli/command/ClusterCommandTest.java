@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.cli.Shelf;
 import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.store.ClusterMXBean;
 import dev.reknit.runtime.store.MemberStatus;
 import java.lang.management.ManagementFactory;
@@ -44,14 +45,7 @@ class ClusterCommandTest {
 
     @Test
     void members_areShown_andActionsPassedOn() throws Exception {
-        String java = ProcessHandle.current().info().command().orElseThrow();
-        Process program = new ProcessBuilder(
-                        java,
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        getClass().getName())
-                .start();
+        Process program = ChildJvm.java().main(getClass()).start();
         try {
             assertThat(program.inputReader().readLine()).isEqualTo("ready");
             long pid = program.pid();

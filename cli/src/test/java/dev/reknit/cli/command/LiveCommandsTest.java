@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.cli.Calling;
 import dev.reknit.cli.Shelf;
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,13 +15,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("integration")
 class LiveCommandsTest {
-    private static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     @Test
     void breakerOfARunningProgram_isForced_andEventsTellOfIt() throws Exception {
-        Process program = new ProcessBuilder(
-                        JAVA, "-cp", System.getProperty("java.class.path"), Calling.class.getName())
+        Process program = ChildJvm.java()
+                .main(Calling.class)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = program.inputReader(StandardCharsets.UTF_8)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.NoQuorumException;
 import dev.reknit.OutcomeUnknownException;
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -62,25 +62,20 @@ final class MemberProcess implements AutoCloseable {
             Path folder,
             String... settings)
             throws IOException {
-        List<String> command = new ArrayList<>(launcher);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(options);
-        command.addAll(List.of(
-                "-XX:+UseSerialGC",
-                "-Xms256m",
-                "-Xmx512m",
-                "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4",
-                "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=" + System.getProperty("ratis", "ERROR"),
-                TestMember.wovenOption(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                name,
-                members,
-                folder.toString()));
-        command.addAll(List.of(settings));
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(
+        ProcessBuilder builder = ChildJvm.java()
+                .shortLived(false)
+                .options(options)
+                .options(
+                        "-XX:+UseSerialGC",
+                        "-Xms256m",
+                        "-Xmx512m",
+                        "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4",
+                        "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=" + System.getProperty("ratis", "ERROR"),
+                        TestMember.wovenOption())
+                .main(main, name, members, folder);
+        builder.command().addAll(0, launcher);
+        builder.command().addAll(List.of(settings));
+        process = builder.redirectError(ProcessBuilder.Redirect.appendTo(
                         folder.resolve(name + ".err").toFile()))
                 .start();
         requests = new PrintWriter(process.outputWriter(), true);
@@ -247,10 +242,7 @@ final class MemberProcess implements AutoCloseable {
 
     /** Sends the process a signal, such as {@code STOP}. */
     void signal(String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
+        ChildJvm.signal(process, name);
     }
 
     /** Kills it, as {@code kill -9} does. */

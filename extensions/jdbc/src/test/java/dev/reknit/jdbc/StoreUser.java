@@ -1,6 +1,7 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.Durability;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
@@ -10,8 +11,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -44,15 +43,9 @@ public final class StoreUser implements AutoCloseable {
     }
 
     private static StoreUser launch(String first, Class<?> main, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xshare:auto",
-                "-cp",
-                first + System.getProperty("java.class.path"),
-                main.getName()));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
+        Process process = ChildJvm.java()
+                .classPath(first + System.getProperty("java.class.path"))
+                .main(main.getName(), List.of(arguments))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         return new StoreUser(process);
@@ -95,12 +88,7 @@ public final class StoreUser implements AutoCloseable {
 
     /** Sends the process a signal. */
     public void signal(String name) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("kill", "-" + name, "" + process.pid())
-                .start()
-                .waitFor();
-        if (code != 0) {
-            throw new IOException("kill ended with " + code);
-        }
+        ChildJvm.signal(process, name);
     }
 
     @Override

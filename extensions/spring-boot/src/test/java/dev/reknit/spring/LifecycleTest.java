@@ -8,6 +8,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Configured;
 import dev.reknit.Retry;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.event.Event;
@@ -87,13 +88,8 @@ class LifecycleTest {
     @ParameterizedTest
     @ValueSource(strings = {"early", "late"})
     void jvmExits_changesOfDestructionCallbacksAreSaved(String construction) throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Flushing.class.getName(),
-                        construction)
+        Process process = ChildJvm.java()
+                .main(Flushing.class, construction)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();

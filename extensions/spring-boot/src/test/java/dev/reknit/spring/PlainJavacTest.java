@@ -3,12 +3,12 @@ package dev.reknit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -147,17 +147,12 @@ class PlainJavacTest {
     }
 
     private String run(String java, String path, String main, String... options) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(java, "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dreknit.overrides.retry.max-retries=2",
-                "-cp",
-                path));
-        command.addAll(List.of(options));
-        command.add(main);
         Path output = folder.resolve("output");
-        Process process = new ProcessBuilder(command)
+        Process process = ChildJvm.java(Path.of(java))
+                .options("-Dreknit.overrides.retry.max-retries=2")
+                .options(options)
+                .classPath(path)
+                .main(main, List.of())
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

@@ -2,10 +2,10 @@ package dev.reknit.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import java.io.BufferedReader;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,13 +18,9 @@ import org.junit.jupiter.api.condition.OS;
 class FolderShutdownTest extends FolderFixture {
     @Test
     void sigterm_recordsTheStepInProgress_andBeginsNothingElse() throws Exception {
-        Process node = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dreknit.store.default.folder=" + root.resolve("store"),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        TerminatedNode.class.getName())
+        Process node = ChildJvm.java()
+                .options("-Dreknit.store.default.folder=" + root.resolve("store"))
+                .main(TerminatedNode.class)
                 .redirectErrorStream(true)
                 .start();
         try (BufferedReader output = node.inputReader()) {

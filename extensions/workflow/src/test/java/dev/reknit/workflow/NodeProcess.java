@@ -2,11 +2,10 @@ package dev.reknit.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -20,14 +19,11 @@ public final class NodeProcess {
 
     /** Starts a JVM with options, a main class and its arguments. */
     public NodeProcess(String classPath, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                classPath));
-        command.addAll(arguments);
-        process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process = ChildJvm.java()
+                .classPath(classPath)
+                .onClassPath(arguments)
+                .redirectErrorStream(true)
+                .start();
         input = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
         reader = new Thread(() -> process.inputReader().lines().forEach(output::add));
         reader.start();

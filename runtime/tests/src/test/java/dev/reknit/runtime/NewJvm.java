@@ -2,6 +2,7 @@ package dev.reknit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,12 +28,10 @@ final class NewJvm {
     static String run(
             Path directory, Map<String, String> variables, List<String> options, Class<?> main, String argument)
             throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("-XX:TieredStopAtLevel=1");
-        command.addAll(options);
-        command.addAll(List.of("-cp", classPath(directory.resolve(CLASSES), main), main.getName(), argument));
-        ProcessBuilder builder = new ProcessBuilder(command);
+        ProcessBuilder builder = ChildJvm.java()
+                .options(options)
+                .classPath(classPath(directory.resolve(CLASSES), main))
+                .main(main, argument);
         builder.environment().keySet().retainAll(List.of("LANG", "LC_ALL", "SystemRoot"));
         builder.environment().putAll(variables);
         Path log = directory.resolve("output.log");

@@ -13,9 +13,9 @@ import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
 import dev.reknit.TimeoutMode;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.event.Event;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -243,12 +243,9 @@ class OnTimeTest {
 
     /** Runs a program to its end; the last line that it says is to be a certain one. */
     private static void run(String option, Class<?> program, String lastLine) throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        option,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName())
+        Process process = ChildJvm.java()
+                .options(option)
+                .main(program)
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();

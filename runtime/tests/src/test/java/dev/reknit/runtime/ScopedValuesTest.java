@@ -3,12 +3,14 @@ package dev.reknit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.context.ContextCarrier;
 import dev.reknit.runtime.context.ScopedValueCarrier;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -67,11 +69,9 @@ class ScopedValuesTest {
         Files.writeString(
                 Files.createDirectories(folder.resolve("META-INF/services")).resolve(ContextCarrier.class.getName()),
                 "Tenants");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        folder + File.pathSeparator + System.getProperty("java.class.path"),
-                        source.toString())
+        Process process = ChildJvm.java()
+                .classPath(folder + File.pathSeparator + System.getProperty("java.class.path"))
+                .main(source.toString(), List.of())
                 .redirectErrorStream(true)
                 .start();
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))

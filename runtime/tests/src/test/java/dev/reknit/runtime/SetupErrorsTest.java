@@ -8,15 +8,13 @@ import dev.reknit.FailedCall;
 import dev.reknit.Fallback;
 import dev.reknit.FallbackHandler;
 import dev.reknit.Retry;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -98,10 +96,12 @@ class SetupErrorsTest {
     @MethodSource("jvms")
     @Tag("integration")
     void stackOverflowAsFirstFailure_leavesRetriesWorking(String options) throws Exception {
-        List<String> command = new ArrayList<>(List.of(options.split(" ")));
-        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Overflow.class.getName()));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = ChildJvm.java()
+                .shortLived(false)
+                .options(options.split(" "))
+                .main(Overflow.class)
+                .redirectErrorStream(true)
+                .start();
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("StackOverflowError after 0", "IllegalStateException after 3")
                 .doesNotContain("NoClassDefFoundError", "PLAN_FAILED");

@@ -3,6 +3,7 @@ package dev.reknit.house;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.house.Examples.Program;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.weaver.ReknitPlugin;
 import dev.reknit.weaver.rules.RuleFile;
 import java.io.File;
@@ -146,15 +147,10 @@ class ExamplesTest {
 
     private String run(Path woven, String name, Path errors) throws IOException, InterruptedException {
         Path output = folder.resolve(name);
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Dfile.encoding=UTF-8",
-                        "-Dstdout.encoding=UTF-8",
-                        "-cp",
-                        woven + System.getProperty("path.separator") + System.getProperty("java.class.path"),
-                        name)
+        Process process = ChildJvm.java()
+                .options("-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8")
+                .classPath(woven + System.getProperty("path.separator") + System.getProperty("java.class.path"))
+                .main(name, List.of())
                 .directory(Files.createDirectories(folder.resolve("runs").resolve(name))
                         .toFile())
                 .redirectOutput(output.toFile())

@@ -21,6 +21,8 @@ class TidyTest {
     private static final Pattern LEFT_TO_DO = Pattern.compile("\\b(TO[D]O|FIX[M]E)\\b");
     private static final Pattern MACHINE_PATH = Pattern.compile("(?<![\\w./])/(home|root|tmp|work|Users)/\\w");
     private static final Pattern SLEEP = Pattern.compile("Thread[.]sleep|TimeUnit[.]\\w+[.]sleep");
+    private static final Pattern JAVA_COMMAND =
+            Pattern.compile("(\"bin\", \"java\"|bin/java\")\\)[.]toString|/bin/java\",");
 
     private static final List<Source> JAVA = House.sources(".java");
     private static final List<Source> TEXTS =
@@ -94,6 +96,14 @@ class TidyTest {
     @Test
     void paths_areOfNoOnesMachine() {
         assertThat(places(TEXTS.stream(), MACHINE_PATH.asPredicate())).isEmpty();
+    }
+
+    @Test
+    void tests_startJvmsByTheLauncher() {
+        Stream<Source> tests = JAVA.stream()
+                .filter(each ->
+                        each.path().contains("/src/test/") && !each.name().equals("TidyTest.java"));
+        assertThat(places(tests, JAVA_COMMAND.asPredicate())).as("use ChildJvm").isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.project.ProjectInputs;
 import dev.reknit.weaver.project.ProjectWeaver;
@@ -97,19 +98,15 @@ final class Program {
     }
 
     List<String> runOn(String javaHome, String main, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(javaHome, "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dreknit/verify=strict"));
+        ChildJvm jvm = ChildJvm.java(Path.of(javaHome))
+                .options("-Dreknit/verify=strict")
+                .classPath(classes + File.pathSeparator + classPath);
         if (way == Way.AGENT) {
-            command.add("-javaagent:" + System.getProperty("reknit.libraries.agent"));
+            jvm.options("-javaagent:" + System.getProperty("reknit.libraries.agent"));
         }
-        command.addAll(List.of("-cp", classes + File.pathSeparator + classPath, "com.acme." + main));
-        command.addAll(List.of(arguments));
         Path out = folder.resolve("out.txt");
         Path err = folder.resolve("err.txt");
-        Process process = new ProcessBuilder(command)
+        Process process = jvm.main("com.acme." + main, List.of(arguments))
                 .directory(folder.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())

@@ -3,6 +3,7 @@ package dev.reknit.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.cli.Reknit;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.weaver.ReknitPlugin;
 import java.io.File;
 import java.io.IOException;
@@ -134,15 +135,10 @@ class DurableTutorialTest {
     }
 
     private Process java(List<String> options, String main, List<String> arguments) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                woven + File.pathSeparator + CLASS_PATH,
-                main);
-        builder.command().addAll(1, options);
-        builder.command().addAll(arguments);
+        ProcessBuilder builder = ChildJvm.java()
+                .options(options)
+                .classPath(woven + File.pathSeparator + CLASS_PATH)
+                .main(main, arguments);
         builder.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
         return builder.directory(folder.toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(

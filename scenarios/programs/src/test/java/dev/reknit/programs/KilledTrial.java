@@ -1,5 +1,6 @@
 package dev.reknit.programs;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.programs.Told.Outcome;
 import java.io.BufferedReader;
 import java.io.File;
@@ -46,8 +47,9 @@ final class KilledTrial {
     private void run(Leg leg) throws Throwable {
         int most =
                 leg.end() == Leg.End.KILLED ? 1 + random.nextInt(2 * leg.steps().size() + 2) : Integer.MAX_VALUE;
-        List<String> command = command(leg);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = builder(leg);
+        List<String> command = builder.command();
+        Process process = builder.redirectErrorStream(true).start();
         List<String> lines = new ArrayList<>();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             int left = most;
@@ -118,27 +120,26 @@ final class KilledTrial {
         return told;
     }
 
-    private List<String> command(Leg leg) {
+    private ProcessBuilder builder(Leg leg) {
         boolean byAgent = number % 6 >= 4;
         String newer = System.getProperty("reknit.programs.newer", "");
         boolean isNewer = number % 2 == 1 && new File(newer, "bin/java").exists();
         number++;
         String home = isNewer ? newer : System.getProperty("java.home");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(home, "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dreknit.store.default.folder=" + folder.resolve("store"),
-                "-Dreknit.store.default.segmentBytes=65536"));
+        ChildJvm jvm = ChildJvm.java(Path.of(home))
+                .options(
+                        "-Dreknit.store.default.folder=" + folder.resolve("store"),
+                        "-Dreknit.store.default.segmentBytes=65536");
         if (byAgent) {
-            command.add("-javaagent:" + System.getProperty("reknit.programs.agent"));
+            jvm.options("-javaagent:" + System.getProperty("reknit.programs.agent"));
         }
         String classes = System.getProperty(byAgent ? "reknit.programs.plain" : "reknit.programs.woven");
         String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
-        command.addAll(List.of("-cp", classPath, Child.class.getName()));
-        command.add(plan.objects().stream().map(String::valueOf).collect(Collectors.joining(",")));
-        command.add(leg.steps().stream().map(Step::toString).collect(Collectors.joining(";")));
-        command.add(leg.end().name());
-        return command;
+        return jvm.classPath(classPath)
+                .main(
+                        Child.class,
+                        plan.objects().stream().map(String::valueOf).collect(Collectors.joining(",")),
+                        leg.steps().stream().map(Step::toString).collect(Collectors.joining(";")),
+                        leg.end().name());
     }
 }

@@ -3,13 +3,12 @@ package dev.reknit.releases;
 import static org.awaitility.Awaitility.await;
 
 import com.acme.released.Console;
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,21 +21,19 @@ final class Application implements AutoCloseable {
 
     /** Starts it in a folder. Settings are properties without the prefix {@code reknit.}. */
     Application(String classPath, Path folder, String... settings) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                // A quorum records absolute paths. This one is valid wherever a fixture is unpacked.
-                "-Duser.dir=/proc/self/cwd",
-                "-Dorg.postgresql.pgservicefile=" + Setup.SERVICE_FILE,
-                "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=error",
-                "-Dreknit.store.default.segmentBytes=65536",
-                "-Dreknit.store.audit.segmentBytes=65536"));
-        Stream.of(settings).forEach(each -> command.add("-Dreknit." + each));
-        command.addAll(List.of("-cp", classPath, Console.class.getName()));
+        ChildJvm jvm = ChildJvm.java()
+                .classPath(classPath)
+                .options(
+                        // A quorum records absolute paths. This one is valid wherever a fixture is unpacked.
+                        "-Duser.dir=/proc/self/cwd",
+                        "-Dorg.postgresql.pgservicefile=" + Setup.SERVICE_FILE,
+                        "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=error",
+                        "-Dreknit.store.default.segmentBytes=65536",
+                        "-Dreknit.store.audit.segmentBytes=65536");
+        Stream.of(settings).forEach(each -> jvm.options("-Dreknit." + each));
         log = Files.createTempFile(folder, "application", ".stderr");
         ProcessBuilder builder =
-                new ProcessBuilder(command).directory(folder.toFile()).redirectError(log.toFile());
+                jvm.main(Console.class).directory(folder.toFile()).redirectError(log.toFile());
         builder.environment().put("KEYS", "fixture = " + Base64.getEncoder().encodeToString(new byte[32]));
         process = builder.start();
         // A read from a pipe ignores interrupts, so a test's timeout would not end it.

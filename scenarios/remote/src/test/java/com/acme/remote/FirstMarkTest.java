@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Idempotent;
 import dev.reknit.Retry;
+import dev.reknit.launcher.ChildJvm;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -57,12 +57,8 @@ class FirstMarkTest {
     @ParameterizedTest
     @CsvSource({"executed,failed after 1", "refused,paid after 2"})
     void enclosingCall_learnsOfIt(String outcome, String expected) throws Exception {
-        Process program = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Program.class.getName(),
-                        outcome)
+        Process program = ChildJvm.java()
+                .main(Program.class, outcome)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         assertThat(new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.cli.Reknit;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupKind;
 import dev.reknit.runtime.backup.BackupOptions;
@@ -90,14 +91,7 @@ class OrdinaryMachinesTest extends Places {
     }
 
     private String java(int code, String option, Class<?> main, Object... arguments) throws Exception {
-        ProcessBuilder command = new ProcessBuilder(
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                option,
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName());
-        Stream.of(arguments).map(String::valueOf).forEach(command.command()::add);
+        ProcessBuilder command = ChildJvm.java().options(option).main(main, arguments);
         command.environment().put("LC_ALL", "C");
         Process process =
                 command.directory(above.toFile()).redirectErrorStream(true).start();

@@ -1,5 +1,6 @@
 package com.acme.shop;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -8,7 +9,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,11 +26,10 @@ final class Application implements AutoCloseable {
 
     /** Starts it with the folder as its working folder, and waits until it serves. */
     Application(Way way, Path folder, String database) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("shop.java.home"), "bin", "java").toString());
-        command.addAll(way.options());
-        command.addAll(List.of("-jar", way.jar(), "--spring.datasource.url=" + database));
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ProcessBuilder builder = ChildJvm.java(Path.of(System.getProperty("shop.java.home")))
+                .shortLived(false)
+                .options(way.options())
+                .command(List.of("-jar", way.jar(), "--spring.datasource.url=" + database))
                 .directory(folder.toFile())
                 .redirectOutput(folder.resolve("out.txt").toFile())
                 .redirectError(folder.resolve("errors.txt").toFile());

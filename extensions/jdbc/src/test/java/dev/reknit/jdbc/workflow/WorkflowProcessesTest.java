@@ -3,6 +3,7 @@ package dev.reknit.jdbc.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.jdbc.Instance;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.Workflows;
 import java.io.IOException;
@@ -68,9 +69,9 @@ class WorkflowProcessesTest {
                 victim.destroyForcibly().waitFor();
                 nodes[fault % 3] = launch();
             } else {
-                signal("STOP", victim);
+                ChildJvm.signal(victim, "STOP");
                 sql.execute("select pg_sleep(4)");
-                signal("CONT", victim);
+                ChildJvm.signal(victim, "CONT");
             }
         }
         makeDue(RUNS);
@@ -89,7 +90,7 @@ class WorkflowProcessesTest {
         enqueue(node -> node.call(() -> Workflows.start(() -> node.orders.announce("slow"))));
         Process first = launch();
         Instance.await(() -> count("effect") == 1);
-        signal("TERM", first);
+        ChildJvm.signal(first, "TERM");
         try (OrderNode second = new OrderNode(url, 3)) {
             awaitEnded(1);
         }
@@ -115,28 +116,14 @@ class WorkflowProcessesTest {
 
     /** Returns once the process serves, since it cannot start while the database is down. */
     private Process launch() throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(
-                        java,
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Djava.io.tmpdir=" + folder,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OrderNode.class.getName(),
-                        url)
+        Process process = ChildJvm.java()
+                .options("-Djava.io.tmpdir=" + folder)
+                .main(OrderNode.class, url)
                 .redirectError(folder.resolve(processes.size() + ".log").toFile())
                 .start();
         processes.add(process);
         assertThat(process.inputReader().readLine()).isEqualTo("serving");
         return process;
-    }
-
-    private static void signal(String name, Process process) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
     }
 
     private void awaitEnded(int runs) throws InterruptedException {

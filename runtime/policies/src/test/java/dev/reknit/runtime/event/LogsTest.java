@@ -2,6 +2,7 @@ package dev.reknit.runtime.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Environment;
 import java.io.File;
 import java.io.IOException;
@@ -53,11 +54,9 @@ class LogsTest {
                 jars.map(Path::toString).forEach(path::add);
             }
         }
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        String.join(File.pathSeparator, path),
-                        Program.class.getName())
+        Process process = ChildJvm.java()
+                .classPath(String.join(File.pathSeparator, path))
+                .main(Program.class)
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();

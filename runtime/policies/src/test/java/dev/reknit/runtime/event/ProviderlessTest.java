@@ -2,6 +2,7 @@ package dev.reknit.runtime.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,12 +38,7 @@ class ProviderlessTest {
         String path = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(each -> !Path.of(each).getFileName().toString().startsWith("logback"))
                 .collect(Collectors.joining(File.pathSeparator));
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        path,
-                        Program.class.getName())
-                .start();
+        Process process = ChildJvm.java().classPath(path).main(Program.class).start();
         process.getOutputStream().close();
         assertThat(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8)
                         .lines()

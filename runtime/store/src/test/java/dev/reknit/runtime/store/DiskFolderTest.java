@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.Durability;
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,12 +63,8 @@ class DiskFolderTest {
     }
 
     private static Process holder(Path folder) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LockHolder.class.getName(),
-                        folder.toString())
+        return ChildJvm.java()
+                .main(LockHolder.class, folder)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,15 +44,8 @@ class KilledProcessTest {
     private long[] runAndKill(int round, int lines) throws IOException, InterruptedException {
         long[] acknowledged = new long[KilledWriter.THREADS];
         Arrays.fill(acknowledged, -1);
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        KilledWriter.class.getName(),
-                        folder.toString(),
-                        Integer.toString(round))
+        Process process = ChildJvm.java()
+                .main(KilledWriter.class, folder, round)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {

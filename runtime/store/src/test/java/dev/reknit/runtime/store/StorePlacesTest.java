@@ -3,6 +3,7 @@ package dev.reknit.runtime.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -40,12 +41,9 @@ class StorePlacesTest {
     }
 
     private Driven start(Path folder, String... options) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of(options));
-        command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), DrivenStore.class.getName(), folder.toString()));
-        Process process = new ProcessBuilder(command)
+        Process process = ChildJvm.java()
+                .options(options)
+                .main(DrivenStore.class, folder)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         started.add(process);

@@ -2,6 +2,7 @@ package dev.reknit.runtime.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.scope.Keys;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,13 +32,8 @@ class FolderLeaseStoreTest {
     }
 
     private static Process start(Path folder) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Holder.class.getName(),
-                        folder.toString())
+        return ChildJvm.java()
+                .main(Holder.class, folder)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }

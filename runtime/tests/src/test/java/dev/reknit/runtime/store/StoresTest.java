@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.Durability;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.ConfigurationEvent;
 import dev.reknit.runtime.event.Event;
@@ -223,12 +224,8 @@ class StoresTest {
     @Test
     @Tag("integration")
     void secondProcess_isRefusedAlsoWhereObjectsMayGoOnInMemory() throws Exception {
-        Process holder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LockHolder.class.getName(),
-                        temporary.toString())
+        Process holder = ChildJvm.java()
+                .main(LockHolder.class, temporary)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = holder.inputReader(StandardCharsets.UTF_8)) {

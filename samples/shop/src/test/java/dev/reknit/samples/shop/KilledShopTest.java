@@ -2,6 +2,7 @@ package dev.reknit.samples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,12 +60,9 @@ class KilledShopTest {
 
     private void start(PostgresServer database) throws IOException {
         Path log = folder.resolve("log");
-        shop = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Shop.class.getName(),
+        shop = ChildJvm.java()
+                .main(
+                        Shop.class,
                         "--server.port=0",
                         "--shop.customers=false",
                         "--shop.folder=" + folder,

@@ -2,6 +2,7 @@ package dev.reknit.scenarios.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.scenarios.BeforeLoading;
 import dev.reknit.scenarios.OwnWeaver;
 import java.io.IOException;
@@ -78,30 +79,19 @@ class ManualTest {
     }
 
     private List<String> run(Path java, Path store, String what) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                java.resolve("bin/java").toString(),
-                "-Xshare:auto",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Dfile.encoding=UTF-8"));
+        ChildJvm jvm = ChildJvm.java(java).options("-Dfile.encoding=UTF-8", "-Dreknit.store.default.folder=" + store);
         // Large collections test the encoding, which does not depend on the way of weaving.
         if (Boolean.getBoolean("reknit.slow")
                 || System.getProperty("reknit.scenarios.way", "").endsWith("by-maven-plugin")) {
-            command.add("-Dsamples.many=20000");
+            jvm.options("-Dsamples.many=20000");
         }
         for (String each : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             if (each.startsWith("-javaagent:") && each.contains("reknit")) {
-                command.add(each);
+                jvm.options(each);
             }
         }
-        command.addAll(List.of(
-                "-Dreknit.store.default.folder=" + store,
-                "-cp",
-                System.getProperty("java.class.path"),
-                KeptSamples.class.getName(),
-                what));
         Path output = Files.createTempFile(folder, "output", null);
-        Process process = new ProcessBuilder(command)
+        Process process = jvm.main(KeptSamples.class, what)
                 .redirectOutput(output.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -1,29 +1,20 @@
 package dev.reknit.scenarios.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.reknit.launcher.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** An application or a console in a process of its own. */
 record Jvm(Process process, Path log) implements AutoCloseable {
     static Jvm start(Path folder, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx512m",
-                "-Djava.rmi.server.hostname=127.0.0.1",
-                "-cp",
-                System.getProperty("java.class.path")));
-        command.addAll(List.of(arguments));
         Path log = Files.createTempFile(folder, "stderr", ".log");
         return new Jvm(
-                new ProcessBuilder(command)
+                ChildJvm.java()
+                        .options("-Xmx512m", "-Djava.rmi.server.hostname=127.0.0.1")
+                        .onClassPath(List.of(arguments))
                         .directory(folder.toFile())
                         .redirectError(log.toFile())
                         .start(),
@@ -53,10 +44,7 @@ record Jvm(Process process, Path log) implements AutoCloseable {
     }
 
     void signal(String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
+        ChildJvm.signal(process, name);
     }
 
     @Override

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.suites.run.Runner;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
@@ -40,19 +39,17 @@ record SuiteRun(Form form, Outcomes outcomes, int wovenMethods, long seconds) {
         Checkout checkout = Checkout.of(suite, form, Files.createDirectory(folder.resolve("checkout")));
         Path report = report(form, folder);
         Path results = folder.resolve("results.tsv");
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(suite.options());
+        ChildJvm jvm = ChildJvm.java().shortLived(false).options(suite.options());
         if (form.isByAgent()) {
             Path rules = Files.writeString(folder.resolve("reknit.rules"), suite.rule(form));
-            command.add("-javaagent:" + suite.agent() + "=rules=" + rules + ",report=" + report);
+            jvm.options("-javaagent:" + suite.agent() + "=rules=" + rules + ",report=" + report);
         }
-        command.addAll(List.of("-cp", classPath(checkout, suite), Runner.class.getName()));
-        command.addAll(List.of(checkout.testClasses().toString(), suite.tests(), results.toString()));
+        ProcessBuilder builder = jvm.classPath(classPath(checkout, suite))
+                .main(Runner.class, checkout.testClasses(), suite.tests(), results);
         long start = System.nanoTime();
-        int exit = run(command, checkout.root(), folder.resolve("output.log"));
+        int exit = run(builder, checkout.root(), folder.resolve("output.log"));
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
-        assertThat(exit).as("exit code of " + command).isZero();
+        assertThat(exit).as("exit code of " + builder.command()).isZero();
         int methods = form == Form.UNWOVEN ? 0 : guarded(report, suite.library());
         return new SuiteRun(form, Outcomes.read(results), methods, seconds);
     }
@@ -82,11 +79,8 @@ record SuiteRun(Form form, Outcomes outcomes, int wovenMethods, long seconds) {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    private static int run(List<String> command, Path folder, Path output) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
+    private static int run(ProcessBuilder builder, Path folder, Path output) throws IOException, InterruptedException {
+        builder.directory(folder.toFile()).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("JAVA_") || name.startsWith("JDK_"));
         Process process = builder.start();
         try {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,15 +45,10 @@ class LargeObjectTest {
     }
 
     private Map<String, Used> run(int entries, boolean there) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx6g",
-                        "-Dreknit.store.default.folder=" + folder.resolve("store " + entries),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LargeUser.class.getName(),
-                        "" + entries,
-                        "" + there)
+        Process process = ChildJvm.java()
+                .shortLived(false)
+                .options("-Xmx6g", "-Dreknit.store.default.folder=" + folder.resolve("store " + entries))
+                .main(LargeUser.class, entries, there)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         Map<String, Used> told = new LinkedHashMap<>();

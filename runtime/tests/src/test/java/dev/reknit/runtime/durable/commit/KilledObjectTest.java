@@ -2,11 +2,11 @@ package dev.reknit.runtime.durable.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,17 +84,11 @@ class KilledObjectTest {
     }
 
     private Process start(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dreknit.store.default.folder=" + folder.resolve("store"),
-                "-Dreknit.store.default.segmentBytes=65536",
-                "-cp",
-                System.getProperty("java.class.path"),
-                KilledUser.class.getName()));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
+        return ChildJvm.java()
+                .options(
+                        "-Dreknit.store.default.folder=" + folder.resolve("store"),
+                        "-Dreknit.store.default.segmentBytes=65536")
+                .main(KilledUser.class.getName(), List.of(arguments))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,16 +56,11 @@ class EndedProcessTest {
 
     /** What the process found when it began. */
     private String run(int change, int exit, Request request) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
+        Process process = ChildJvm.java()
+                .options(
                         "-Dreknit.store.default.folder=" + folder.resolve("store"),
-                        "-Dreknit.store.default.segmentBytes=65536",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        EndingUser.class.getName(),
-                        Integer.toString(change))
+                        "-Dreknit.store.default.segmentBytes=65536")
+                .main(EndingUser.class, change)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {

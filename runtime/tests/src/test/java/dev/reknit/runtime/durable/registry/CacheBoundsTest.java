@@ -6,6 +6,7 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,17 +75,9 @@ class CacheBoundsTest {
     @ParameterizedTest
     @MethodSource("writes")
     void objectsLargerThanTheHeapInAll_areWrittenAndRead(Writes writes) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dreknit.store.default.folder=" + folder,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Application.class.getName(),
-                        writes.name(),
-                        String.valueOf(OBJECTS))
+        Process process = ChildJvm.java()
+                .options("-Xmx64m", "-XX:+ExitOnOutOfMemoryError", "-Dreknit.store.default.folder=" + folder)
+                .main(Application.class, writes.name(), String.valueOf(OBJECTS))
                 .redirectErrorStream(true)
                 .start();
         try {

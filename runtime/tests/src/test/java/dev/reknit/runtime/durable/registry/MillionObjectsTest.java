@@ -2,13 +2,13 @@ package dev.reknit.runtime.durable.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.event.StoreCode;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -84,25 +84,17 @@ class MillionObjectsTest {
     }
 
     private Process start(String mode) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-Dreknit.store.default.folder=" + folder));
+        ChildJvm jvm = ChildJvm.java()
+                .shortLived(!SLOW)
+                .options("-Xmx512m", "-XX:+ExitOnOutOfMemoryError", "-Dreknit.store.default.folder=" + folder);
         if (!SLOW) {
-            command.addAll(List.of(
-                    "-XX:TieredStopAtLevel=1",
+            jvm.options(
                     "-Dreknit.store.default.segmentBytes=65536",
                     "-Dreknit.store.default.cacheBytes=1000000",
-                    "-Dreknit.store.default.maxLogBytes=" + LOG_BYTES));
+                    "-Dreknit.store.default.maxLogBytes=" + LOG_BYTES);
         }
-        command.addAll(List.of(
-                "-cp",
-                System.getProperty("java.class.path"),
-                TabUser.class.getName(),
-                mode,
-                String.valueOf(OBJECTS),
-                String.valueOf(random.nextLong())));
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        return jvm.main(TabUser.class, mode, OBJECTS, random.nextLong())
+                .redirectErrorStream(true)
+                .start();
     }
 }
