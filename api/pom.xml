@@ -154,6 +154,7 @@
                         <ignoreMissingClassesByRegularExpressions>
                             <expression>(?!dev\.reknit\.).*</expression>
                         </ignoreMissingClassesByRegularExpressions>
+                        <postAnalysisScript>${project.basedir}/src/main/groovy/hidden-superclasses.groovy</postAnalysisScript>
                         <skipHtmlReport>true</skipHtmlReport>
                         <skipMarkdownReport>true</skipMarkdownReport>
                         <skipXmlReport>true</skipXmlReport>

@@ -6,11 +6,14 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import net.bytebuddy.jar.asm.AnnotationVisitor;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
@@ -56,8 +59,13 @@ public final class Baseline {
     }
 
     private void add(ClassReader type) {
+        Set<String> internal = new HashSet<>();
+        type.accept(new InternalMembers(internal), ClassReader.SKIP_CODE);
+        if (internal.contains(InternalMembers.WHOLE_TYPE)) {
+            return;
+        }
         ClassWriter writer = new ClassWriter(0);
-        type.accept(new AccessibleMembers(writer), ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
+        type.accept(new AccessibleMembers(writer, internal), ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
         signatures.put(type.getClassName(), writer.toByteArray());
         addIfPackagePrivate(type.getSuperName());
         for (String each : type.getInterfaces()) {
@@ -88,21 +96,76 @@ public final class Baseline {
         return (access & (Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED)) != 0;
     }
 
+    /** Collects the names and descriptors of the members that are annotated as {@code @Internal}. */
+    private static final class InternalMembers extends ClassVisitor {
+        static final String WHOLE_TYPE = "";
+
+        private static final String INTERNAL = "Ldev/reknit/runtime/internal/Internal;";
+
+        private final Set<String> found;
+
+        InternalMembers(Set<String> found) {
+            super(Opcodes.ASM9);
+            this.found = found;
+        }
+
+        @Override
+        public @Nullable AnnotationVisitor visitAnnotation(String type, boolean visible) {
+            return annotated(WHOLE_TYPE, type);
+        }
+
+        @Override
+        public FieldVisitor visitField(
+                int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
+            return new FieldVisitor(Opcodes.ASM9) {
+                @Override
+                public @Nullable AnnotationVisitor visitAnnotation(String type, boolean visible) {
+                    return annotated(name + descriptor, type);
+                }
+            };
+        }
+
+        @Override
+        public MethodVisitor visitMethod(
+                int access, String name, String descriptor, @Nullable String signature, String @Nullable [] thrown) {
+            return new MethodVisitor(Opcodes.ASM9) {
+                @Override
+                public @Nullable AnnotationVisitor visitAnnotation(String type, boolean visible) {
+                    return annotated(name + descriptor, type);
+                }
+            };
+        }
+
+        private @Nullable AnnotationVisitor annotated(String member, String annotation) {
+            if (annotation.equals(INTERNAL)) {
+                found.add(member);
+            }
+            return null;
+        }
+    }
+
     private static final class AccessibleMembers extends ClassVisitor {
-        AccessibleMembers(ClassVisitor next) {
+        private final Set<String> internal;
+
+        AccessibleMembers(ClassVisitor next, Set<String> internal) {
             super(Opcodes.ASM9, next);
+            this.internal = internal;
         }
 
         @Override
         public @Nullable FieldVisitor visitField(
                 int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
-            return isAccessible(access) ? super.visitField(access, name, descriptor, signature, value) : null;
+            return isAccessible(access) && !internal.contains(name + descriptor)
+                    ? super.visitField(access, name, descriptor, signature, value)
+                    : null;
         }
 
         @Override
         public @Nullable MethodVisitor visitMethod(
                 int access, String name, String descriptor, @Nullable String signature, String @Nullable [] thrown) {
-            return isAccessible(access) ? super.visitMethod(access, name, descriptor, signature, thrown) : null;
+            return isAccessible(access) && !internal.contains(name + descriptor)
+                    ? super.visitMethod(access, name, descriptor, signature, thrown)
+                    : null;
         }
     }
 }

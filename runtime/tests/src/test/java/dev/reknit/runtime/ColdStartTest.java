@@ -181,7 +181,7 @@ class ColdStartTest {
                     .map(each -> each.replaceFirst("\\$.*", ""))
                     .collect(Collectors.toCollection(TreeSet::new));
 
-            assertThat(own).as(run).contains("durable.commit.RedoJournal", "encoding.MutableCollections");
+            assertThat(own).as(run).contains("durable.commit.RedoJournal", "encoding.jdk.MutableCollections");
             own.removeAll(storeClasses());
             assertThat(own)
                     .as("%s: classes that are not in %s", run, STORE_CLASSES)
@@ -204,7 +204,7 @@ class ColdStartTest {
                         "journal.commands.(Arguments|Done|RecordedInputs|Replay)|durable.commands.CommandJournal"))
                 .as("command logging")
                 .isEmpty();
-        assertThat(matching(storeClasses(), "state.JdkValues|encoding.(Times|Holders|Comparators|Views|Linked)$"))
+        assertThat(matching(storeClasses(), "state.JdkValues|encoding.jdk.(Time|Holder|Comparators|Views|Linked).*"))
                 .as("codecs of other classes")
                 .isEmpty();
     }

@@ -22,8 +22,7 @@ class ApiBoundaryTest {
             Map.of(Tier.SPI, "@apiNote SPI", Tier.LINKAGE, "@hidden Linkage", Tier.INTERNAL, "@hidden Internal");
 
     /** Internal types that other packages call, and that use package-private members of an exported package. */
-    private static final List<String> NEED_PACKAGE_ACCESS =
-            List.of("dev.reknit.runtime.encoding.EffectFingerprints", "dev.reknit.runtime.state.PoolOrder");
+    private static final List<String> NEED_PACKAGE_ACCESS = List.of("dev.reknit.runtime.state.PoolOrder");
 
     /** The public types that javadoc would show without a tag, by qualified name. */
     private static Map<String, Source> exportedTypes() {

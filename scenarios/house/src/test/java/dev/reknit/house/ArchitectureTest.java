@@ -1,5 +1,6 @@
 package dev.reknit.house;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -9,6 +10,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
@@ -56,7 +58,7 @@ class ArchitectureTest {
             "bulkhead", "circuitbreaker", "fallback", "hedge", "lock", "ratelimit", "redundancy", "retry", "timeout");
 
     private static final String RUNTIME = "dev.reknit.runtime.";
-    private static final String WITH_SUBPACKAGES = "durable|journal";
+    private static final String WITH_SUBPACKAGES = "durable|encoding|journal";
 
     private static final String DURABLE = RUNTIME + "durable";
 
@@ -73,6 +75,20 @@ class ArchitectureTest {
             "backup commands compaction monitor outbox replica restore shared",
             "registry",
             "");
+
+    private static final String ENCODING = RUNTIME + "encoding";
+
+    /** From the bottom to the top. */
+    private static final List<String> ENCODING_LAYERS =
+            List.of("stored", "serializer", "jdk", "types", "write", "read", "compare", "bytebuddy");
+
+    /** Values contain other values, so these two packages call back into three released classes of a higher layer. */
+    private static final DescribedPredicate<JavaClass> SERIALIZERS =
+            resideInAnyPackage(ENCODING + ".serializer", ENCODING + ".jdk");
+
+    private static final DescribedPredicate<JavaClass> CALLED_BACK = HasName.Predicates.nameMatching(
+                    ENCODING + ".(StateWriter|StateReader|ConstructorValues)")
+            .forSubtype();
 
     private static final String ACYCLIC =
             "dev[.]reknit[.](runtime[.](atomic|durable|encoding|journal)|cli|cluster|jdbc)[.].*";
@@ -97,6 +113,14 @@ class ArchitectureTest {
                             "records: JournaledMethod JournaledMethods",
                             "commands: Journal JournalGate JournalOwner EffectLogging Identities OrderedCalls",
                             "commands: NewCollectors Recorded SameInputs WorkflowBody"),
+                    releasedIn(
+                            ENCODING,
+                            "stored: GraphMerge RecordSink StateReadException",
+                            "types: ClassTable ConstructorValues LaterClasses ParameterTypes Saveable Settling",
+                            "types: StateCodec StateOwner StateOwners StateReader StateTypes StateWriter",
+                            "write: Audit CallEncoding Elements GraphEncoding Keys ObjectTable SecondLook WrittenHash",
+                            "read: CallDecoding CallShape FieldNotes GraphDecoding ValueCopier",
+                            "compare: StateChanges StateHash StateImage StateNode StateTree"),
                     releasedIn("dev.reknit.cluster", "internal.protocol: ClusterCode ClusterEvent"))
             .flatMap(Function.identity())
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -370,7 +394,6 @@ class ArchitectureTest {
         arrows.put("encoding", Set.of("", "state", "state.collections"));
         arrows.put("quorum", Set.of("", "config", "event", "lock", "metrics", "store", "time"));
         arrows.put("shipping", Set.of("", "event", "lock", "metrics", "quorum", "store", "store.internal", "time"));
-        arrows.put("encoding.bytebuddy", Set.of("encoding"));
         arrows.put("journal", Set.of("", "encoding", "state", "state.collections", "store"));
         arrows.put("atomic", Set.of("", "event", "metrics", "state", "store", "time", "view"));
         arrows.put(
@@ -438,24 +461,37 @@ class ArchitectureTest {
                 })
                 .should()
                 .beFreeOfCycles()
+                .ignoreDependency(SERIALIZERS, CALLED_BACK)
                 .check(HOUSE);
     }
 
     @Test
     void durableCore_usesLowerLayersOnly() {
+        assertLayers(DURABLE, DURABLE_LAYERS);
+    }
+
+    @Test
+    void encoding_usesLowerLayersOnly() {
+        assertLayers(ENCODING, ENCODING_LAYERS);
+    }
+
+    private static void assertLayers(String root, List<String> bottomFirst) {
         Map<String, Integer> layers = new TreeMap<>();
-        for (int i = 0; i < DURABLE_LAYERS.size(); i++) {
-            for (String each : DURABLE_LAYERS.get(i).split(" ", -1)) {
-                layers.put(each.isEmpty() ? DURABLE : DURABLE + "." + each, i);
+        for (int i = 0; i < bottomFirst.size(); i++) {
+            for (String each : bottomFirst.get(i).split(" ", -1)) {
+                layers.put(each.isEmpty() ? root : root + "." + each, i);
             }
         }
         List<JavaClass> core = HOUSE.stream()
-                .filter(each -> each.getName().startsWith(DURABLE + "."))
+                .filter(each -> each.getName().startsWith(root + "."))
+                .filter(each -> !each.getSimpleName().equals("package-info"))
                 .toList();
         assertThat(core.stream().map(ArchitectureTest::placeOf).distinct())
                 .containsExactlyInAnyOrderElementsOf(layers.keySet());
         assertThat(core.stream()
                         .flatMap(each -> each.getDirectDependenciesFromSelf().stream())
+                        .filter(each ->
+                                !(SERIALIZERS.test(each.getOriginClass()) && CALLED_BACK.test(each.getTargetClass())))
                         .filter(each -> layers.getOrDefault(placeOf(each.getTargetClass()), -1)
                                 > layers.getOrDefault(placeOf(each.getOriginClass()), -1))
                         .map(Dependency::getDescription))

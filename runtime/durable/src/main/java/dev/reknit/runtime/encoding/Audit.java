@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.write.FieldHistory;
+import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.util.function.Consumer;

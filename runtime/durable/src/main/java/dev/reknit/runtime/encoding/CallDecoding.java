@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.read.ObjectLoader;
+import dev.reknit.runtime.encoding.stored.StoredClass;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class CallDecoding {
-    private final GraphDecoding graph;
+    private final ObjectLoader graph;
 
     /** Keyed by identity, since comparing the shapes' contents for each call would be slow. */
     private final Map<CallShape, Known> known = new IdentityHashMap<>();
 
     /** Creates a decoder that may instantiate the given types. */
     public CallDecoding(StateTypes types) {
-        graph = new GraphDecoding(types);
+        graph = new ObjectLoader(types);
     }
 
     private record Known(CallShape today, StoredClass shape) {}

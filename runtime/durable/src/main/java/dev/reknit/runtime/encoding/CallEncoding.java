@@ -1,6 +1,10 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.types.CallNumbers;
+import dev.reknit.runtime.encoding.types.ObjectQueue;
+import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 

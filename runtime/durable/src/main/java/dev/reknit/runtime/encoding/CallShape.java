@@ -1,8 +1,13 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.types.FieldMapping;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The parameters of a method whose calls are journaled: as stored in the journal, or as currently declared.
@@ -43,10 +48,8 @@ public final class CallShape {
 
     /** Describes how to read a call that was stored with these parameters. */
     StoredClass mappedTo(CallShape today) {
-        return new StoredClass(
-                descriptor,
-                Optional.ofNullable(
-                        equals(today) ? null : FieldMapping.between(descriptor, "the call", today.shapes())));
+        return ResolvedClass.ofCall(
+                descriptor, equals(today) ? null : FieldMapping.between(descriptor, "the call", today.shapes()));
     }
 
     @Override

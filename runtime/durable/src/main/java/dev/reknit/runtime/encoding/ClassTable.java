@@ -1,36 +1,18 @@
 package dev.reknit.runtime.encoding;
 
-import java.util.ArrayList;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.encoding.stored.ByteOutput;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers the classes in an encoding: 2, 3, 4 …. A class keeps its number as long as its description is unchanged.
- * Thread-safe.
+ * Finds the class number of a serializer in an encoding, and knows which classes may be written. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
-public final class ClassTable {
-    /**
-     * A marker in place of a class number: the entry has further contents of an object that an earlier record began.
-     */
-    static final int MORE = 0;
-
-    /** A marker in place of a class number: the entry has changes to an object that was written earlier. */
-    static final int CHANGES = 1;
-
-    static final int FIRST = 2;
-
-    private final List<Descriptor> described = new ArrayList<>();
-
-    /** The size of {@code described}. Volatile, so that journaled calls can read it without taking the lock. */
-    private volatile int size;
-
-    private final Map<Descriptor, Integer> known = new HashMap<>();
-
+public final class ClassTable extends DescriptorTable {
     /** The class numbers, indexed by serializer id. */
     private volatile int[] numbers = {};
 
@@ -82,44 +64,14 @@ public final class ClassTable {
         return number;
     }
 
-    /** Adds a description, and returns its number. Stored descriptions must be added in their stored order. */
-    synchronized int add(Descriptor descriptor) {
-        return known.computeIfAbsent(descriptor, any -> {
-            described.add(any);
-            size = described.size();
-            return size + FIRST - 1;
-        });
-    }
-
-    synchronized Descriptor descriptor(int number) {
-        return described.get(number - FIRST);
-    }
-
-    /** Returns the number of classes in the table. */
-    public int size() {
-        return size;
-    }
-
     /**
      * Encodes the descriptions of the newer classes, for {@link CallDecoding#classes}.
      *
      * @param from the number of earlier classes to omit
      */
     public byte[] describe(int from) {
-        StateWriter to = new StateWriter(this, new CallNumbers());
+        ByteOutput to = new ByteOutput();
         write(from, to);
         return Arrays.copyOf(to.bytes(), to.length());
-    }
-
-    /**
-     * Writes the descriptions of the newer classes.
-     *
-     * @param from the number of earlier classes to omit
-     */
-    synchronized void write(int from, StateWriter to) {
-        to.putCount(from + FIRST);
-        for (Descriptor each : described.subList(from, described.size())) {
-            each.write(to);
-        }
     }
 }

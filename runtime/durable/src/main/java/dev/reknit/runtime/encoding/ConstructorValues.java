@@ -2,6 +2,20 @@ package dev.reknit.runtime.encoding;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
+import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.types.CallNumbers;
+import dev.reknit.runtime.encoding.types.EnumSerializer;
+import dev.reknit.runtime.encoding.types.FieldsSerializer;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.Monitor;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -32,12 +46,11 @@ public final class ConstructorValues {
      */
     private static final String INITIAL = "reknit$initial$";
 
-    static final String NAME = "dev.reknit.runtime.encoding.ConstructorValues";
+    private static final Shape SHAPE = Shape.parse(
+            Descriptor.CONSTRUCTOR_VALUE + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I");
 
-    private static final Shape SHAPE =
-            Shape.parse(NAME + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I");
-
-    static final Serializer SERIALIZER = new Named();
+    @Internal
+    public static final Serializer SERIALIZER = new Named();
 
     private static final ClassValue<Map<String, Method>> INITIALIZERS = new ClassValue<>() {
         @Override
@@ -65,7 +78,8 @@ public final class ConstructorValues {
     private static volatile boolean any;
 
     /** The origin of a value. The index is the value's position among the values that are reachable from the field. */
-    record Name(String owner, String field, int index) {}
+    @Internal
+    public record Name(String owner, String field, int index) {}
 
     private record Origin(Name name, boolean hasInitializer) {}
 
@@ -142,7 +156,8 @@ public final class ConstructorValues {
                                         || each.isSynthetic()));
     }
 
-    static boolean isNamed(Object value) {
+    @Internal
+    public static boolean isNamed(Object value) {
         return any && Origins.BY_VALUE.containsKey(value);
     }
 
@@ -150,7 +165,8 @@ public final class ConstructorValues {
      * Writes an otherwise unsaveable value by its name. Returns false if the value has no name that recovery can
      * resolve.
      */
-    static boolean put(Object value, StateWriter to) {
+    @Internal
+    public static boolean put(Object value, StateWriter to) {
         if (to.takesUnsaveable(value)) {
             return true;
         }
@@ -178,7 +194,8 @@ public final class ConstructorValues {
     }
 
     /** Returns the named values in the fields of a durable object, before recovery overwrites those fields. */
-    static Map<Name, Object> of(Object root) {
+    @Internal
+    public static Map<Name, Object> of(Object root) {
         Map<Name, Object> values = new HashMap<>();
         for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
             for (Field field : Saveable.class.isAssignableFrom(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
@@ -204,7 +221,8 @@ public final class ConstructorValues {
      * Initializes a final field that the stored object lacks with the value of the field's initializer, if the
      * initializer needs no argument.
      */
-    static void initialize(Field field, Object holder) {
+    @Internal
+    public static void initialize(Field field, Object holder) {
         if (INITIALIZERS.get(field.getDeclaringClass()).containsKey(field.getName())) {
             Instances.set(field, holder, evaluate(field.getDeclaringClass(), field.getName()));
         }
@@ -224,7 +242,8 @@ public final class ConstructorValues {
     }
 
     /** Returns the value with a name; null if no constructor sets it any more. */
-    static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> ofRoot) {
+    @Internal
+    public static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> ofRoot) {
         Class<?> owner = types.named(name.owner);
         Object constructed = ofRoot.get(owner == null ? name : new Name(owner.getName(), name.field, name.index));
         if (constructed != null) {
@@ -249,12 +268,12 @@ public final class ConstructorValues {
         }
 
         @Override
-        Serializer of(Object object) {
+        public Serializer of(Object object) {
             return this;
         }
 
         @Override
-        void write(Object object, StateWriter to) {
+        public void write(Object object, StateWriter to) {
             Name name = Objects.requireNonNull(name(object, to));
             to.putText(name.owner);
             to.putText(name.field);
@@ -262,7 +281,7 @@ public final class ConstructorValues {
         }
 
         @Override
-        Object make(StateReader from) {
+        public Object make(StateReader from) {
             Name name = new Name(from.takeText(), from.takeText(), from.takeInt());
             Object value = resolve(name, from.types(), from.constructed());
             if (value == null) {

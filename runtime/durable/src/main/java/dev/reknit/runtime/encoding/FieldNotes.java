@@ -1,5 +1,9 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +68,7 @@ public record FieldNotes(String text) {
     }
 
     private static void forEach(List<byte[]> classes, StateTypes types, FieldVisitor visitor) {
-        StoredGraph stored = new GraphDecoding(types).stored();
+        StoredGraph stored = new StoredGraph();
         classes.forEach(each -> stored.record(RecordSink.CLASSES, each));
         for (StoredClass type : stored.classes()) {
             Serializer serializer = type.fields().isEmpty() ? null : types.find(type.descriptor);

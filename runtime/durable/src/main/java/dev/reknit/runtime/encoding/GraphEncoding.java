@@ -1,6 +1,15 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.RecordOutput;
+import dev.reknit.runtime.encoding.stored.Refusal;
+import dev.reknit.runtime.encoding.types.ObjectQueue;
+import dev.reknit.runtime.encoding.types.ReferencePath;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.write.EditWriter;
+import dev.reknit.runtime.encoding.write.WrittenKeys;
 import dev.reknit.runtime.state.InstanceLock;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -61,8 +70,8 @@ public final class GraphEncoding {
         } else {
             table.histories().forgetPrevious();
         }
-        output = new RecordOutput(table.classes(), table, sink);
-        to = output.writer();
+        to = new StateWriter(table.classes(), table);
+        output = new RecordOutput(table.classes(), to, sink);
         to.queue().keep();
     }
 
@@ -87,7 +96,7 @@ public final class GraphEncoding {
     }
 
     private GraphEncoding withEdits(InstanceLock lock, boolean forFile) {
-        edits = new EditWriter(table.histories(), output, lock, forFile);
+        edits = new EditWriter(table.histories(), output, to, lock, forFile);
         return this;
     }
 
@@ -213,7 +222,7 @@ public final class GraphEncoding {
         }
         table.histories().forget(number);
         keys.add(written);
-        output.begin(number, ClassTable.CHANGES);
+        output.begin(number, DescriptorTable.CHANGES);
         written.write(to, table.trial());
         output.end();
         return true;

@@ -1,6 +1,14 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.encoding.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.ByteOutput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.EditEntries;
+import dev.reknit.runtime.encoding.stored.KeyFold;
+import dev.reknit.runtime.encoding.stored.RecordOutput;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -121,9 +129,9 @@ public final class GraphMerge {
     }
 
     private void write(RecordSink sink, boolean withRevisions) {
-        ClassTable table = new ClassTable();
+        DescriptorTable table = new DescriptorTable();
         stored.classes().forEach(each -> table.add(each.descriptor));
-        RecordOutput output = new RecordOutput(table, new CallNumbers(), sink);
+        RecordOutput output = new RecordOutput(table, new ByteOutput(), sink);
         for (int slot = kept.nextSetBit(0); slot >= 0; slot = kept.nextSetBit(slot + 1)) {
             write(slot, output);
             Integer revision = withRevisions ? stored.revision(slot) : null;
@@ -147,7 +155,7 @@ public final class GraphMerge {
         output.end();
         for (Piece each : pieces) {
             if (!changes) {
-                output.begin(stored.slots().number(slot), ClassTable.MORE);
+                output.begin(stored.slots().number(slot), DescriptorTable.MORE);
                 ByteInput more = stored.input(each);
                 output.writer().putBytes(more.bytes, more.at, more.left());
                 output.end();

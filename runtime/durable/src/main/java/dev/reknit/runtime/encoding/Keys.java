@@ -1,5 +1,8 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.internal.Internal;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -110,12 +113,14 @@ public final class Keys {
         return key instanceof Identity || areEqualByBytes(key, false) ? key : new Identity(key);
     }
 
-    static @Nullable Object ofToken(@Nullable Object token) {
+    @Internal
+    public static @Nullable Object ofToken(@Nullable Object token) {
         return token instanceof Identity identity ? identity.key : token;
     }
 
     /** Returns whether a collection treats another key as equal to this one exactly if their bytes are equal. */
-    static boolean isFoundByBytes(Object collection, @Nullable Object key) {
+    @Internal
+    public static boolean isFoundByBytes(Object collection, @Nullable Object key) {
         if (collection instanceof TreeMap<?, ?> map) {
             return map.comparator() == null && areEqualByBytes(key, true);
         } else if (collection instanceof TreeSet<?> set) {
@@ -124,7 +129,8 @@ public final class Keys {
         return areEqualByBytes(key, false);
     }
 
-    static boolean haveSameBytes(@Nullable Object key, @Nullable Object other) {
+    @Internal
+    public static boolean haveSameBytes(@Nullable Object key, @Nullable Object other) {
         return areEqualByBytes(key, false) && Objects.equals(key, other);
     }
 

@@ -1,6 +1,18 @@
 package dev.reknit.runtime.encoding;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.types.Numbers;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.write.EditHistories;
+import dev.reknit.runtime.encoding.write.Fingerprints;
+import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.encoding.write.IdentityTable;
+import dev.reknit.runtime.encoding.write.NumberSet;
+import dev.reknit.runtime.encoding.write.TrialEncoding;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
@@ -333,12 +345,14 @@ public final class ObjectTable extends Numbers {
         return marks;
     }
 
-    ClassTable classes() {
+    @Internal
+    public ClassTable classes() {
         return classes;
     }
 
     /** Returns the number of an object, saved or not; 0 if it has none. */
-    long number(Object object) {
+    @Internal
+    public long number(Object object) {
         if (object instanceof Marked marked) {
             long number = marks.number(marked);
             return number != 0 || !shared ? number : others.find(object);
@@ -347,7 +361,8 @@ public final class ObjectTable extends Numbers {
     }
 
     @Override
-    long find(Object object) {
+    @Internal
+    public long find(Object object) {
         long number = number(object);
         if (number == 0 || !saved.has(number)) {
             return 0;
@@ -359,7 +374,8 @@ public final class ObjectTable extends Numbers {
     }
 
     @Override
-    long add(Object object) {
+    @Internal
+    public long add(Object object) {
         return add(object, number(object));
     }
 
@@ -378,7 +394,8 @@ public final class ObjectTable extends Numbers {
     }
 
     @Override
-    long findOrAdd(Object object) {
+    @Internal
+    public long findOrAdd(Object object) {
         long number = number(object);
         if (number == 0 || !saved.has(number)) {
             return -add(object, number);
@@ -438,7 +455,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Returns whether every write to an object is reported or recorded in an undo log. */
-    boolean reportsWrites(Object object) {
+    @Internal
+    public boolean reportsWrites(Object object) {
         if (object.getClass() == told) {
             return true;
         }
@@ -658,7 +676,7 @@ public final class ObjectTable extends Numbers {
         }
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();
-        boolean changes = !type.kind().inline && (!FixedParts.isFixed(type) || serializer.shown(object) != null);
+        boolean changes = !type.kind().inline && (!type.isFixed() || serializer.shown(object) != null);
         return changes && !reportsWrites(object) && !isOfAnother(object);
     }
 
@@ -722,7 +740,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Returns the scratch encoder that compares objects with their saved bytes. */
-    TrialEncoding trial() {
+    @Internal
+    public TrialEncoding trial() {
         return trial;
     }
 

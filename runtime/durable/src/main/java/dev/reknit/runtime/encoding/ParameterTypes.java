@@ -1,5 +1,9 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.types.ElementTypes;
+import dev.reknit.runtime.encoding.types.ResolvedType;
+import dev.reknit.runtime.encoding.types.TypeArguments;
+import dev.reknit.runtime.encoding.types.Variable;
 import java.lang.reflect.MalformedParameterizedTypeException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.stored.Shape;
+
 /**
  * Implemented by woven classes whose objects can be saved. The weaver generates all methods, and only the runtime calls
  * them.

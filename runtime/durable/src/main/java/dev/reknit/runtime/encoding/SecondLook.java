@@ -1,5 +1,11 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.write.EditWriter;
+import dev.reknit.runtime.encoding.write.FieldHistory;
+import dev.reknit.runtime.encoding.write.TrialEncoding;
+import dev.reknit.runtime.encoding.write.WrittenKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -94,7 +100,7 @@ public final class SecondLook {
      */
     private long compare(Object next, boolean passed) {
         int type = begin();
-        while (type == ClassTable.CHANGES) {
+        while (type == DescriptorTable.CHANGES) {
             pass();
             type = begin();
         }
@@ -162,7 +168,7 @@ public final class SecondLook {
         byte[] bytes = records.get(record);
         ByteInput next = new ByteInput(bytes, 0, bytes.length);
         long unused = next.number();
-        if (next.count() != ClassTable.MORE) {
+        if (next.count() != DescriptorTable.MORE) {
             return false;
         }
         record++;

@@ -3,6 +3,11 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.AfterRecovery;
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.types.ElementTypes;
+import dev.reknit.runtime.encoding.types.ResolvedType;
+import dev.reknit.runtime.encoding.types.TypeArguments;
+import dev.reknit.runtime.encoding.types.Variable;
+import dev.reknit.runtime.internal.Internal;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -64,11 +69,13 @@ public final class Settling {
         }
     }
 
-    static boolean hasSavedFields(@Nullable Class<?> type) {
+    @Internal
+    public static boolean hasSavedFields(@Nullable Class<?> type) {
         return type != null && (type.isRecord() || Saveable.class.isAssignableFrom(type));
     }
 
-    static boolean isSaved(Field field) {
+    @Internal
+    public static boolean isSaved(Field field) {
         return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
                 && !field.isAnnotationPresent(Ephemeral.class);
     }
@@ -81,7 +88,8 @@ public final class Settling {
     }
 
     /** Resets the unsaved integer fields, which may cache a hash code. Returns whether any of them was set. */
-    boolean forgetNumbers(Object object) {
+    @Internal
+    public boolean forgetNumbers(Object object) {
         boolean any = false;
         try {
             for (Field each : numbers) {
@@ -106,12 +114,14 @@ public final class Settling {
                                 each.getName().equals(method.getName()) && !Modifier.isPrivate(each.getModifiers()));
     }
 
-    static Settling of(Class<?> type) {
+    @Internal
+    public static Settling of(Class<?> type) {
         return ALL.get(type);
     }
 
     /** Returns whether the class has {@link AfterRecovery} methods. */
-    boolean asks() {
+    @Internal
+    public boolean asks() {
         return !methods.isEmpty();
     }
 
@@ -122,7 +132,8 @@ public final class Settling {
      * @return whether any element was converted
      * @throws StateReadException if an element cannot be converted
      */
-    boolean convert(Object object, boolean constructed) {
+    @Internal
+    public boolean convert(Object object, boolean constructed) {
         boolean converted = false;
         try {
             for (Declared each : collections) {

@@ -1,5 +1,12 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.EditEntries;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.internal.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Internal; not part of the API.
  */
-public final class StateChanges {
+public final class StateChanges implements StoredGraph.Observer {
     private final StateTree tree;
     private final StoredGraph stored;
     private final int oldSlots;
@@ -71,14 +78,15 @@ public final class StateChanges {
         return found.changes;
     }
 
-    /** Receives an entry before it is applied. */
-    void entry(int entrySlot, int type, ByteInput in) {
+    @Internal
+    @Override
+    public void entry(int entrySlot, int type, ByteInput in) {
         slot = entrySlot;
-        if (type == ClassTable.MORE || in.atEnd() || isSkipped()) {
+        if (type == DescriptorTable.MORE || in.atEnd() || isSkipped()) {
             return;
         }
         byte kind = in.bytes[in.at];
-        if (type != ClassTable.CHANGES || kind == EditEntries.FIELDS) {
+        if (type != DescriptorTable.CHANGES || kind == EditEntries.FIELDS) {
             replaced.put(number(), tree.node(number()));
         } else if (kind < EditEntries.EDITS || kind == EditEntries.STORED_KEYS) {
             in.at += kind == EditEntries.STORED_KEYS ? 1 : 0;
@@ -100,8 +108,9 @@ public final class StateChanges {
         }
     }
 
-    /** Receives a splice of the current entry. */
-    void splice(int index, ByteInput removed, ByteInput added) {
+    @Internal
+    @Override
+    public void splice(int index, ByteInput removed, ByteInput added) {
         if (isSkipped()) {
             return;
         }

@@ -1,5 +1,11 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.state.Digest;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -96,7 +102,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
                 return 0;
             }
             Descriptor type = stored.typeOf(stored.slot(reference.number())).descriptor;
-            if (type.kind() != Kind.OBJECT && !FixedParts.isFixed(type)) {
+            if (type.kind() != Kind.OBJECT && !type.isFixed()) {
                 return 0;
             }
             StateNode object = tree.node(reference.number());

@@ -1,5 +1,23 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Scan;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.ChangedFields;
+import dev.reknit.runtime.encoding.types.CopiedComponent;
+import dev.reknit.runtime.encoding.types.FieldMapping;
+import dev.reknit.runtime.encoding.types.ReadContext;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.SupersededValues;
+import dev.reknit.runtime.encoding.types.UnwovenParts;
+import dev.reknit.runtime.internal.Internal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +38,7 @@ public final class StateReader extends ByteInput {
     /** A stored size up to this number is trusted without checking it against the length of the input. */
     private static final int FEW = 1 << 16;
 
-    private final GraphDecoding graph;
+    private final ReadContext graph;
 
     /** The class whose fields are read; null for none. */
     private @Nullable StoredClass stored;
@@ -37,13 +55,15 @@ public final class StateReader extends ByteInput {
     /** Null until a map with changes by key is read. */
     private @Nullable SupersededValues superseded;
 
-    StateReader(GraphDecoding graph) {
+    @Internal
+    public StateReader(ReadContext graph) {
         super(new byte[0], 0, 0);
         this.graph = graph;
     }
 
     /** A saved position, to return to after reading another object. */
-    record Place(
+    @Internal
+    public record Place(
             byte[] bytes,
             int at,
             int end,
@@ -51,22 +71,25 @@ public final class StateReader extends ByteInput {
             @Nullable ChangedFields changed,
             int slot) {}
 
-    Place leave() {
+    @Internal
+    public Place leave() {
         return new Place(bytes, at, end, stored, changed, slot);
     }
 
-    void enter(byte[] part, int from, int to, int slotOfObject) {
+    @Internal
+    public void enter(byte[] part, int from, int to, int slotOfObject) {
         bytes = part;
         at = from;
         end = to;
         slot = slotOfObject;
         depth++;
-        if (depth > GraphDecoding.MAX_DEPTH) {
+        if (depth > ReadContext.MAX_DEPTH) {
             throw damaged("objects that refer to each other by final fields, too deep");
         }
     }
 
-    void goBack(Place place) {
+    @Internal
+    public void goBack(Place place) {
         bytes = place.bytes;
         at = place.at;
         end = place.end;
@@ -77,23 +100,26 @@ public final class StateReader extends ByteInput {
     }
 
     /** Starts to read the fields of an object. The serializer of its class must already be resolved. */
-    void begin(StoredClass type) {
+    @Internal
+    public void begin(StoredClass type) {
         stored = type;
-        FieldMapping route = type.route();
-        changed = route == null
+        FieldMapping mapping = ResolvedClass.of(type).mapping();
+        changed = mapping == null
                 ? null
-                : new ChangedFields(type, route, this, graph.stored().scan());
+                : new ChangedFields(type, mapping, this, graph.stored().scan());
     }
 
     /** Advances to the non-final fields. */
-    void passFinalFields() {
+    @Internal
+    public void passFinalFields() {
         if (changed != null) {
             changed.passFinalFields();
         }
     }
 
     /** Advances past the fields, to the contents. */
-    void passFields() {
+    @Internal
+    public void passFields() {
         if (changed != null) {
             at = changed.end();
             changed = null;
@@ -101,21 +127,25 @@ public final class StateReader extends ByteInput {
     }
 
     /** Returns the version of the codec that wrote the current value. */
-    int version() {
+    @Internal
+    public int version() {
         return stored == null ? 0 : stored.descriptor.version();
     }
 
     /** Returns the indexes of the current non-final fields that were not stored. */
-    int[] added() {
+    @Internal
+    public int[] added() {
         return changed == null ? new int[0] : changed.added();
     }
 
     /** Returns the indexes of the current final fields that were not stored. */
-    int[] addedFinals() {
+    @Internal
+    public int[] addedFinals() {
         return changed == null ? new int[0] : changed.addedFinals();
     }
 
-    StateTypes types() {
+    @Internal
+    public StateTypes types() {
         return graph.types();
     }
 
@@ -125,27 +155,32 @@ public final class StateReader extends ByteInput {
     }
 
     /** Notes that the state being read contains objects that are not in any checkpoint. */
-    void outdated() {
+    @Internal
+    public void outdated() {
         graph.outdated();
     }
 
     /** Returns whether the remaining contents {@linkplain Scan#refersToObjects may depend on other objects}. */
-    boolean refersToObjects() {
+    @Internal
+    public boolean refersToObjects() {
         return graph.stored().scan().refersToObjects(new ByteInput(bytes, at, end));
     }
 
     /** Returns whether the current object must exist before its own contents can be created. */
-    boolean isInFinalCycle() {
+    @Internal
+    public boolean isInFinalCycle() {
         return graph.isInFinalCycle(slot);
     }
 
     /** As {@link #mustWait}, for contents that are read all at once. */
-    boolean mustWaitForAll() {
-        waiting |= !graph.late().isNow() && refersToObjects();
+    @Internal
+    public boolean mustWaitForAll() {
+        waiting |= graph.defersContents() && refersToObjects();
         return waiting;
     }
 
-    boolean isMapped() {
+    @Internal
+    public boolean isMapped() {
         return changed != null;
     }
 
@@ -199,7 +234,8 @@ public final class StateReader extends ByteInput {
     }
 
     /** Prepares {@link #takeMapValue} for a map whose contents begin at an offset of its record. */
-    void beginMap(int slotOfMap, int contents) {
+    @Internal
+    public void beginMap(int slotOfMap, int contents) {
         if (graph.stored().hasChangesByKey(slotOfMap)) {
             if (superseded == null) {
                 superseded = new SupersededValues(graph.stored());
@@ -212,8 +248,8 @@ public final class StateReader extends ByteInput {
      * Reads the value of a map's entry. Returns a placeholder for a {@linkplain SupersededValues superseded} value: its
      * key is still put, so that the map gets the same table size and iteration order as the saved one.
      */
-    @Nullable
-    Object takeMapValue() {
+    @Internal
+    public @Nullable Object takeMapValue() {
         return superseded != null && superseded.skip(this) ? Boolean.FALSE : takeReference();
     }
 
@@ -242,7 +278,8 @@ public final class StateReader extends ByteInput {
      *
      * @return that object, or the one that the reference is already bound to
      */
-    Object takeInto(Object empty) {
+    @Internal
+    public Object takeInto(Object empty) {
         if (one() != Tag.OBJECT) {
             throw damaged("expected a reference");
         }
@@ -250,18 +287,27 @@ public final class StateReader extends ByteInput {
     }
 
     /** Returns another durable object. */
-    Object owner(Class<?> type, @Nullable String key) {
-        return graph.owners().find(type, key);
+    @Internal
+    public Object owner(Class<?> type, @Nullable String key) {
+        return graph.types().owners().find(type, key);
     }
 
     /** Preserves the stored fields that the current class no longer has. */
-    void keepUnknown(Object owner) {
+    @Internal
+    public void keepUnknown(Object owner) {
         if (changed != null) {
             changed.keepUnknown(owner, this);
         }
     }
 
-    void reset() {
+    /** Creates the failure for saved state that needs an object of a class that cannot be saved. */
+    @Internal
+    public StateReadException unreadable(RefusedSerializer refused) {
+        return UnwovenParts.unreadable(refused);
+    }
+
+    @Internal
+    public void reset() {
         depth = 0;
         waiting = false;
         changed = null;
@@ -269,8 +315,8 @@ public final class StateReader extends ByteInput {
     }
 
     /** Reads a reference, or a primitive value in boxed form. */
-    @Nullable
-    Object boxed(char letter) {
+    @Internal
+    public @Nullable Object boxed(char letter) {
         return switch (letter) {
             case 'Z' -> bool();
             case 'B' -> one();
@@ -285,8 +331,8 @@ public final class StateReader extends ByteInput {
     }
 
     /** Reads the values of all current fields. A field that was not stored gets its default value. */
-    @Nullable
-    Object[] takeAll(List<Shape.Field> today) {
+    @Internal
+    public @Nullable Object[] takeAll(List<Shape.Field> today) {
         @Nullable Object[] values = new @Nullable Object[today.size()];
         for (int i = 0; i < values.length; i++) {
             values[i] = switch (today.get(i).letter()) {
@@ -327,13 +373,13 @@ public final class StateReader extends ByteInput {
 
     private Object value() {
         StoredClass type = graph.stored().stored(count());
-        if (!type.descriptor.kind().inline || depth > MAX_DEPTH + GraphDecoding.MAX_DEPTH) {
+        if (!type.descriptor.kind().inline || depth > MAX_DEPTH + ReadContext.MAX_DEPTH) {
             throw damaged("values nested too deep, or an object where a value should be");
         }
         type = graph.readAs(type, this);
         Serializer serializer = graph.serializer(type);
         if (type.descriptor.kind() == Kind.ENUM && !(serializer instanceof UnknownSerializer)) {
-            return type.constant(count(), serializer, this);
+            return ResolvedClass.of(type).constant(count(), serializer, this);
         }
         StoredClass outer = stored;
         ChangedFields outerChanged = changed;
@@ -351,7 +397,8 @@ public final class StateReader extends ByteInput {
     }
 
     /** Reads a reference that must be a string. */
-    String takeText() {
+    @Internal
+    public String takeText() {
         if (takeReference() instanceof String text) {
             return text;
         }
@@ -359,17 +406,20 @@ public final class StateReader extends ByteInput {
     }
 
     /** Completes the keys or components of the object under construction, which is about to use them. */
-    void finishParts() {
+    @Internal
+    public void finishParts() {
         graph.finishPartsOf(slot);
     }
 
     /** Registers the components that the constructor of the current record has replaced with copies. */
-    void copied(List<CopiedComponent> components) {
+    @Internal
+    public void copied(List<CopiedComponent> components) {
         graph.copied(components);
     }
 
-    /** Calls {@link GraphDecoding#foundEager} for the record under construction. */
-    boolean foundEager() {
+    /** Calls {@link ReadContext#foundEager} for the record under construction. */
+    @Internal
+    public boolean foundEager() {
         return graph.foundEager(slot);
     }
 
@@ -377,12 +427,14 @@ public final class StateReader extends ByteInput {
      * Reads the expected number of elements, capped by the length of the input so that corrupt data cannot exhaust the
      * heap.
      */
-    int takeSize() {
+    @Internal
+    public int takeSize() {
         return Math.max(0, Math.min(takeInt(), Math.max(FEW, graph.stored().size())));
     }
 
     /** Like {@link #takeSize}, without advancing. Returns 0 if the stored fields do not begin with a size. */
-    int peekSize() {
+    @Internal
+    public int peekSize() {
         StoredClass type = stored;
         if (changed != null
                 || type == null
@@ -397,7 +449,8 @@ public final class StateReader extends ByteInput {
     }
 
     /** Reads the length of an array. */
-    int takeLength() {
+    @Internal
+    public int takeLength() {
         int length = takeInt();
         if (length < 0 || length > graph.stored().size()) {
             throw damaged(
@@ -409,8 +462,9 @@ public final class StateReader extends ByteInput {
     /**
      * Returns whether filling must be deferred, because the next element or key is an object that may be incomplete.
      */
-    boolean mustWait() {
-        if (!graph.late().isNow() && bytes[at] == Tag.OBJECT) {
+    @Internal
+    public boolean mustWait() {
+        if (graph.defersContents() && bytes[at] == Tag.OBJECT) {
             waiting = true;
         }
         return waiting;
@@ -420,8 +474,9 @@ public final class StateReader extends ByteInput {
      * Returns whether filling a collection must be deferred because of its comparator. Whatever the keys are, a
      * comparator may read other parts of the state, such as a map of scores.
      */
-    boolean mustWaitForComparator(Object collection) {
-        waiting |= !graph.late().isNow() && !atEnd() && hasComparator(collection);
+    @Internal
+    public boolean mustWaitForComparator(Object collection) {
+        waiting |= graph.defersContents() && !atEnd() && hasComparator(collection);
         return waiting;
     }
 
@@ -435,20 +490,23 @@ public final class StateReader extends ByteInput {
      * As {@link #mustWait}, for the changes of a map or set. Changes of other keys are applied at once, so that the
      * comparators of deferred collections see them.
      */
-    boolean mustWaitForChanges(Descriptor type) {
-        if (!graph.late().isNow()) {
+    @Internal
+    public boolean mustWaitForChanges(Descriptor type) {
+        if (graph.defersContents()) {
             graph.stored().scan().keys(type, true, new ByteInput(bytes, at, end), number -> waiting = true);
         }
         return waiting;
     }
 
-    boolean takeWaiting() {
+    @Internal
+    public boolean takeWaiting() {
         boolean was = waiting;
         waiting = false;
         return was;
     }
 
-    void skipFinalFields() {
+    @Internal
+    public void skipFinalFields() {
         StoredClass type = stored;
         if (changed != null) {
             changed.passFinalFields();
@@ -459,7 +517,8 @@ public final class StateReader extends ByteInput {
         }
     }
 
-    ByteBuffer buffer() {
+    @Internal
+    public ByteBuffer buffer() {
         int size = left();
         return ByteBuffer.wrap(bytes, skip(size), size).slice();
     }

@@ -1,6 +1,15 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.encoding.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.jdk.BuiltIns;
+import dev.reknit.runtime.encoding.read.ObjectLoader;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.stored.Tag;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,7 +26,7 @@ import java.util.Set;
  * @hidden Internal; not part of the API.
  */
 public final class StateTree {
-    private final GraphDecoding platform = new GraphDecoding(StateTypes.of(null, List.of()));
+    private final ObjectLoader platform = new ObjectLoader(StateTypes.of(null, List.of()));
     private final StoredGraph stored = platform.stored();
 
     /**
@@ -93,7 +102,7 @@ public final class StateTree {
         List<StateNode> elements = new ArrayList<>();
         elements(type, in, elements);
         for (Piece each : stored.pieces(slot)) {
-            if (each.kind() == ClassTable.MORE) {
+            if (each.kind() == DescriptorTable.MORE) {
                 elements(type, stored.input(each), elements);
             } else {
                 changed = changed == null ? new LinkedHashSet<>(elements) : changed;
@@ -163,7 +172,7 @@ public final class StateTree {
 
     private void piece(Piece piece, Map<StateNode, StateNode> to) {
         ByteInput in = stored.input(piece);
-        if (piece.kind() == ClassTable.MORE) {
+        if (piece.kind() == DescriptorTable.MORE) {
             entries(in, to);
             return;
         }

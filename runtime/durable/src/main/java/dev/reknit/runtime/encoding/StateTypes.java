@@ -1,5 +1,27 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.jdk.BuiltIns;
+import dev.reknit.runtime.encoding.jdk.LegacySerializer;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.types.CodecSerializer;
+import dev.reknit.runtime.encoding.types.Codecs;
+import dev.reknit.runtime.encoding.types.ConstantSerializer;
+import dev.reknit.runtime.encoding.types.DeclaredTypes;
+import dev.reknit.runtime.encoding.types.FieldsSerializer;
+import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
+import dev.reknit.runtime.encoding.types.Monitor;
+import dev.reknit.runtime.encoding.types.OwnerSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.UnwovenParts;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -111,8 +133,8 @@ public final class StateTypes {
     }
 
     /** Returns the serializer of a stored class; null if the class no longer exists or is not allowed. */
-    @Nullable
-    Serializer find(Descriptor descriptor) {
+    @Internal
+    public @Nullable Serializer find(Descriptor descriptor) {
         String name = descriptor.name();
         Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(name);
         if (built != null) {
@@ -137,7 +159,7 @@ public final class StateTypes {
     }
 
     private static @Nullable Serializer builtIn(String name) {
-        if (name.equals(ConstructorValues.NAME)) {
+        if (name.equals(Descriptor.CONSTRUCTOR_VALUE)) {
             return ConstructorValues.SERIALIZER;
         }
         return name.equals(Object.class.getName()) ? Monitor.SERIALIZER : BuiltIns.named(name);
@@ -158,7 +180,8 @@ public final class StateTypes {
         return Codecs.of(type) instanceof CodecSerializer<?> serializer ? serializer.codec : null;
     }
 
-    StateOwners owners() {
+    @Internal
+    public StateOwners owners() {
         return owners;
     }
 
@@ -182,7 +205,8 @@ public final class StateTypes {
      * Admits the library classes of a store before any of them is needed, since the fields of one class may lead to
      * another.
      */
-    void admit(List<StoredClass> stored) {
+    @Internal
+    public void admit(List<StoredClass> stored) {
         for (int before = -1; before != byName.size(); ) {
             before = byName.size();
             for (StoredClass each : stored) {
@@ -231,7 +255,8 @@ public final class StateTypes {
     /**
      * Returns whether the serialized form of a library object may name a class, such as its proxy or a type of keys.
      */
-    boolean isAllowedInForm(Class<?> type, Class<?> host) {
+    @Internal
+    public boolean isAllowedInForm(Class<?> type, Class<?> host) {
         if (type.isArray()) {
             return isAllowedInForm(type.getComponentType(), host);
         }
@@ -242,7 +267,8 @@ public final class StateTypes {
     }
 
     /** Loads a class that the serialized form of a library object names, without initializing it. */
-    Class<?> load(String name, Class<?> host) throws ClassNotFoundException {
+    @Internal
+    public Class<?> load(String name, Class<?> host) throws ClassNotFoundException {
         Class<?> known = byName.get(name);
         return known != null ? known : Class.forName(name, false, loader != null ? loader : host.getClassLoader());
     }
@@ -270,7 +296,8 @@ public final class StateTypes {
         }
     }
 
-    static boolean isPlatform(Class<?> type) {
+    @Internal
+    public static boolean isPlatform(Class<?> type) {
         return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
     }
 
@@ -307,7 +334,8 @@ public final class StateTypes {
     }
 
     /** Creates the failure for a saved object whose class {@link #find} does not return. */
-    StateReadException unknown(String name) {
+    @Internal
+    public StateReadException unknown(String name) {
         try {
             Class<?> type = Class.forName(name, false, loader);
             if (owners != StateOwners.NONE && UnwovenParts.isUnwoven(type)) {

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.encoding.stored.Refusal;
+import dev.reknit.runtime.encoding.types.Serializers;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;

@@ -1,5 +1,9 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.write.FieldSum;
+import dev.reknit.runtime.encoding.write.HashedClass;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.Additions;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Marked;
@@ -114,7 +118,8 @@ public final class WrittenHash implements WrittenValues {
         this.fields = new FieldSum(this, table);
     }
 
-    ObjectTable table() {
+    @Internal
+    public ObjectTable table() {
         return table;
     }
 
@@ -292,7 +297,8 @@ public final class WrittenHash implements WrittenValues {
      * Returns whether recovery preserves an object's identity. It does for mutable objects; a record may become an
      * equal copy.
      */
-    static boolean keepsIdentity(Object value) {
+    @Internal
+    public static boolean keepsIdentity(Object value) {
         return value instanceof Saveable
                 || value instanceof Date
                 || value.getClass().isArray()
@@ -320,7 +326,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /** Returns the hash of a value and of the objects reachable from it within a depth. */
-    long of(@Nullable Object value, int depth) {
+    @Internal
+    public long of(@Nullable Object value, int depth) {
         if (--left < 0 || value == null) {
             return 0;
         }
@@ -332,7 +339,8 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /** Returns the hash of the value that a field had before the call. */
-    long ofOld(Object value) {
+    @Internal
+    public long ofOld(Object value) {
         return --left < 0 ? 0 : Digest.of(value);
     }
 
@@ -431,7 +439,8 @@ public final class WrittenHash implements WrittenValues {
      * Scrambles a value into a term of the sum, and maps 0 to 0. It costs a third of {@link Digest#mix}, which is
      * applied to the total.
      */
-    static long spread(long value) {
+    @Internal
+    public static long spread(long value) {
         long product = value * 0x9E3779B97F4A7C15L;
         return product ^ product >>> 29;
     }

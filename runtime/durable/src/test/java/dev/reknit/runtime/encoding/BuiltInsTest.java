@@ -2,8 +2,16 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.jdk.BuiltIns;
+import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.collections.TrackedHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,5 +89,20 @@ class BuiltInsTest {
                         .isSameAs(serializer);
             });
         }
+    }
+
+    /** Readers without classes rely on this rule, so a new mutable collection must store its size. */
+    @Test
+    void collectionsWithoutSize_areThoseCreatedFromTheirContents() {
+        List<Serializer> all = new ArrayList<>();
+        Stream.of(BuiltIns.values())
+                .forEach(family -> all.addAll(family.serializers().values()));
+        Stream.of(ArrayList.class, HashMap.class, int[].class, String[].class)
+                .forEach(each -> all.add(Serializers.of(each)));
+
+        assertThat(all)
+                .allSatisfy(each -> assertThat(each.descriptor().isMadeFromContents())
+                        .as(each.descriptor().name())
+                        .isEqualTo(each instanceof ImmutableCollectionSerializers));
     }
 }

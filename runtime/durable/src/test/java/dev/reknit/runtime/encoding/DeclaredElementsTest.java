@@ -3,6 +3,9 @@ package dev.reknit.runtime.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.encoding.types.ElementTypes;
+import dev.reknit.runtime.encoding.types.ResolvedType;
+import dev.reknit.runtime.encoding.types.Variable;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;

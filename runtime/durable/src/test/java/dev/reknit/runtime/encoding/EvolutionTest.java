@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.Versions.Customer;
 import dev.reknit.runtime.encoding.Versions.Now;
 import dev.reknit.runtime.encoding.Versions.Then;
 import dev.reknit.runtime.encoding.Versions.Vanished;
+import dev.reknit.runtime.encoding.read.ApplicationCode;
 import java.math.RoundingMode;
 import java.time.DayOfWeek;
 import java.time.Month;

@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.jdk.LegacySerializer;
 import java.math.BigInteger;
 import java.time.LocalDateTime;
 import java.time.Year;

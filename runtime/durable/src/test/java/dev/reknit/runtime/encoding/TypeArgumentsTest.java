@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.encoding.types.ResolvedType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

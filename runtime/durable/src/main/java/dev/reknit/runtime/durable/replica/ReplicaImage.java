@@ -15,7 +15,7 @@ import java.util.List;
  *
  * @param hash the journal's hash of the calls so far
  * @param root the number of the object in the records
- * @param labels the result of {@link dev.reknit.runtime.encoding.EffectFingerprints#saveLabels}. Earlier releases
+ * @param labels the result of {@link dev.reknit.runtime.encoding.compare.EffectFingerprints#saveLabels}. Earlier releases
  *     cannot read labels, but there are none until a fingerprint has been taken
  */
 public record ReplicaImage(long hash, long root, EncodedRecords records, FieldNotes notes, byte[] labels) {

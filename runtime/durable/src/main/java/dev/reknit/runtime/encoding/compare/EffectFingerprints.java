@@ -1,0 +1,300 @@
+package dev.reknit.runtime.encoding.compare;
+
+import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.Keys;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.compare.PartReader.Bits;
+import dev.reknit.runtime.encoding.compare.PartReader.Part;
+import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.ChangedObjects;
+import dev.reknit.runtime.state.Digest;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.collections.SpliceRecorder;
+import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes fingerprints of the effect that calls have on a replicated state, so that processes can compare effects.
+ *
+ * <p>A fingerprint is a 64-bit hash of each changed object's {@linkplain ObjectLabels label} and new contents, and of
+ * all objects that have become reachable. It is the same in a process that has executed all earlier calls and in one
+ * that has loaded their result. Its cost is proportional to the change: of a large collection or array it covers only
+ * the changed keys or index ranges. Where those are unknown, it covers the whole collection and lists its label, so
+ * that other processes do the same.
+ *
+ * <p>Guarded by the lock of the state.
+ */
+public final class EffectFingerprints {
+    private static final Object ABSENT = new Bits(1);
+
+    private final Object root;
+    private final ObjectLabels labels;
+
+    /** The recorders of large ordered collections. */
+    private final Map<Object, SpliceRecorder> recorders = new IdentityHashMap<>(0);
+
+    /** The objects that the last fingerprint covers. */
+    private final List<Object> covered = new ArrayList<>(0);
+
+    private boolean allLabeled;
+
+    /** Whether recorders may hold splices that were rolled back. */
+    private boolean staleSplices;
+
+    /** Creates the fingerprints for a state whose objects are numbered in the given table. */
+    public EffectFingerprints(Object root, ObjectTable table) {
+        this.root = root;
+        this.labels = new ObjectLabels(root, table);
+    }
+
+    /** Prepares for calls whose fingerprint will be taken. The first time, this reads the whole state. */
+    public void begin() {
+        if (!allLabeled) {
+            recorders.clear();
+            labels.labelAll(0).forEach(this::recordSplices);
+            labels.end(true);
+            allLabeled = true;
+        } else if (staleSplices) {
+            List.copyOf(recorders.keySet()).forEach(this::recordSplices);
+        }
+        staleSplices = false;
+    }
+
+    private void recordSplices(Object object) {
+        SpliceRecorder recorder = SpliceRecorder.attach(object, ObjectLabels.MAX_SMALL + 1, InstanceLock.of(root));
+        if (recorder != null) {
+            recorders.put(object, recorder);
+        } else if (!recorders.isEmpty() && recorders.remove(object) != null) {
+            SpliceRecorder.distrust(object);
+        }
+    }
+
+    /** Notes that changes to the state were rolled back. */
+    public void rolledBack() {
+        staleSplices = true;
+    }
+
+    /** Notes that a call has changed the state without a fingerprint. */
+    public void changedOtherwise() {
+        allLabeled = false;
+    }
+
+    /** Ends the calls since {@link #begin}, after their commit or rollback. */
+    public void end(boolean committed) {
+        labels.end(committed);
+        if (committed) {
+            covered.forEach(this::recordSplices);
+        } else {
+            rolledBack();
+        }
+        covered.clear();
+    }
+
+    /**
+     * Returns the fingerprint of all changes in an undo log.
+     *
+     * @param salt a value that is the same in all processes, and differs from the salt of earlier calls
+     * @param model the fingerprint of another process with which the result will be compared, or null
+     */
+    public byte[] take(UndoLog log, long salt, byte @Nullable [] model) {
+        Changes changes = new Changes();
+        UndoLog paused = UndoLog.pause();
+        try {
+            log.changedSince(0, changes);
+            if (changes.anywhere) {
+                labels.labelAll(salt).forEach(changes::changed);
+            }
+            Set<Long> whole = new TreeSet<>();
+            for (int at = Long.BYTES; model != null && at < model.length; at += Long.BYTES) {
+                whole.add(ByteBuffer.wrap(model).getLong(at));
+            }
+            long hash = hash(changes, salt, whole);
+            ByteBuffer to = ByteBuffer.allocate(Long.BYTES * (1 + whole.size())).putLong(hash);
+            whole.forEach(to::putLong);
+            return to.array();
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    /**
+     * Hashes the changes. {@code whole} contains the labels of the large objects to hash in full; this method adds the
+     * labels of objects that cannot be hashed in any other way.
+     */
+    private long hash(Changes changes, long salt, Set<Long> whole) {
+        Map<Object, List<Part>> written = new IdentityHashMap<>(4);
+        ObjectLabels.Walk walk = labels.new Walk(salt, false);
+        changes.keys.forEach((object, keys) -> {
+            List<Part> parts = changedParts(object, keys, whole);
+            written.put(object, parts);
+            walk.add(object, parts);
+        });
+        covered.addAll(written.keySet());
+        List<Object> added = walk.run();
+        covered.addAll(added);
+
+        long sum = 0;
+        for (Map.Entry<Object, List<Part>> each : written.entrySet()) {
+            sum += term(each.getKey(), each.getValue());
+        }
+        for (Object each : added) {
+            // A small object is covered by the term of the object that holds it.
+            sum += labels.isSmall(each) ? 0 : term(each, labels.parts(each, true));
+        }
+        return sum;
+    }
+
+    private long term(Object object, List<Part> parts) {
+        return Digest.mix(Digest.mix(labels.label(object), ObjectLabels.ofType(object)), labels.hash(parts));
+    }
+
+    private List<Part> changedParts(Object object, @Nullable Set<@Nullable Object> keys, Set<Long> whole) {
+        if (ObjectLabels.size(object) > ObjectLabels.MAX_SMALL && !whole.contains(labels.label(object))) {
+            SpliceRecorder recorder = recorders.get(object);
+            if (recorder != null && recorder.isComplete(object, InstanceLock.of(root))) {
+                return splices(object, recorder);
+            } else if (keys != null) {
+                return byKey(object, keys);
+            }
+            whole.add(labels.label(object));
+        }
+        return labels.parts(object, false);
+    }
+
+    private static List<Part> splices(Object collection, SpliceRecorder recorder) {
+        List<Part> parts = new ArrayList<>();
+        int width = collection instanceof Map ? 2 : 1;
+        for (int i = 0; i < recorder.splices(); i++) {
+            List<@Nullable Object> added = new ArrayList<>();
+            recorder.read(collection, i, added::add, word -> added.add(new Bits(word)));
+            int index = recorder.index(i);
+            parts.add(new Part(PartReader.UNORDERED, new Bits(index), new Bits(recorder.removed(i))));
+            for (int at = 0; at < added.size(); at += width) {
+                parts.add(new Part((long) index + at / width, added.get(at), width == 2 ? added.get(at + 1) : null));
+            }
+        }
+        return parts;
+    }
+
+    private static List<Part> byKey(Object collection, Set<@Nullable Object> keys) {
+        List<Part> parts = new ArrayList<>();
+        for (Object key : keys) {
+            if (collection.getClass().isArray()) {
+                int index = (Integer) Objects.requireNonNull(key);
+                parts.add(new Part(index, null, Array.get(collection, index)));
+            } else {
+                parts.add(new Part(PartReader.UNORDERED, key, find(collection, key)));
+            }
+        }
+        return parts;
+    }
+
+    private static @Nullable Object find(Object collection, @Nullable Object key) {
+        try {
+            if (collection instanceof Map<?, ?> map) {
+                return map.containsKey(key) ? map.get(key) : ABSENT;
+            }
+            return ((Collection<?>) collection).contains(key) ? null : ABSENT;
+        } catch (RuntimeException rejectedKey) {
+            return ABSENT;
+        }
+    }
+
+    /** Returns the labels of the objects that a whole encoding has written. */
+    public byte[] saveLabels(GraphEncoding whole) {
+        return labels.save(whole.written(), covered.isEmpty());
+    }
+
+    /** Applies the result of {@link #saveLabels} to the objects of a state that was just loaded. */
+    public void loadLabels(byte[] saved, GraphDecoding decoding) {
+        labels.load(saved, decoding);
+    }
+
+    /** Collects the changed objects that were part of the state before the calls. */
+    private final class Changes implements ChangedObjects {
+        /** The changed keys or indexes; null if any may have changed. */
+        private final Map<Object, @Nullable Set<@Nullable Object>> keys = new IdentityHashMap<>(4);
+
+        private boolean anywhere;
+
+        @Override
+        public void changed(Object object) {
+            anywhere |= object instanceof Undo;
+            if (labels.isOld(object)) {
+                keys.put(object, null);
+                Object shown = Serializers.of(object).shown(object);
+                if (shown != null) {
+                    changed(shown);
+                }
+            }
+        }
+
+        @Override
+        public void changed(Object collection, @Nullable Object key) {
+            if (!Keys.areSavedFor(collection)) {
+                changed(collection);
+            } else if (labels.isOld(collection)) {
+                if (!keys.containsKey(collection)) {
+                    keys.put(collection, new HashSet<>());
+                }
+                Set<@Nullable Object> known = keys.get(collection);
+                if (known != null) {
+                    known.add(key);
+                }
+            }
+        }
+
+        @Override
+        public void changedElement(Object array, int index) {
+            changed(array, index);
+        }
+
+        @Override
+        public void copiedArray(Object array, Object before) {
+            if (!isSame(array, before)) {
+                changed(array);
+            }
+        }
+
+        private static boolean isSame(Object array, Object before) {
+            if (array instanceof @Nullable Object[] now && before instanceof @Nullable Object[] then) {
+                return IntStream.range(0, now.length).allMatch(i -> now[i] == then[i]);
+            }
+            return Objects.deepEquals(array, before);
+        }
+
+        /**
+         * Reports the copied objects that have changed. The internals of an object with a serialized form have no
+         * labels, so such an object is hashed whenever any of the copies differs.
+         */
+        @Override
+        public void copied(Several all) {
+            List<Object> differing = new ArrayList<>(0);
+            all.forEachChanged(differing::add);
+            differing.forEach(this::changed);
+            if (!differing.isEmpty()) {
+                all.forEach(each -> {
+                    if (labels.isOld(each) && Serializers.of(each) instanceof FormSerializer) {
+                        changed(each);
+                    }
+                });
+            }
+        }
+    }
+}

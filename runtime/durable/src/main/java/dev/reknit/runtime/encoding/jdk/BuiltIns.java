@@ -1,0 +1,132 @@
+package dev.reknit.runtime.encoding.jdk;
+
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.internal.StackReserve;
+import dev.reknit.runtime.state.collections.TrackedArrayList;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the serializers of the JDK's classes. Together the serializers link some 200 lambdas, so each common
+ * serializer, in {@link Values} and {@link MutableCollections}, is created on first use. The rarer ones form the
+ * families of this enum, which are initialized when a search reaches them. No class or stored name has two serializers.
+ */
+public enum BuiltIns {
+    TIMES,
+    LINKED,
+    IMMUTABLE,
+    HOLDERS,
+    ENUMS,
+    COMPARATORS,
+    VIEWS,
+    PLATFORM;
+
+    private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
+
+    private volatile boolean initialized;
+
+    /** Returns the serializer of a JDK class or its tracked subclass; null if there is none. */
+    public static @Nullable Serializer of(Class<?> type) {
+        if (Charset.class.isAssignableFrom(type) || Path.class.isAssignableFrom(type)) {
+            return PLATFORM.serializers().get(Charset.class.isAssignableFrom(type) ? Charset.class : type);
+        }
+        boolean candidate =
+                isOfJdk(type.getName()) || type.getPackageName().equals(TrackedArrayList.class.getPackageName());
+        if (!candidate || type.isInterface() || type == Object.class) {
+            return null;
+        }
+        Serializer common = common(jdkName(type));
+        if (common != null) {
+            return common;
+        }
+        for (BuiltIns family : values()) {
+            Serializer found = family.serializers().get(type.getSuperclass() == EnumSet.class ? EnumSet.class : type);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the serializer that has a name in the store; null if there is none. */
+    public static @Nullable Serializer named(String name) {
+        if (!isOfJdk(name)) {
+            return null;
+        }
+        Optional<Serializer> found = BY_NAME.get(name);
+        if (found == null) {
+            // Not computeIfAbsent: the search initializes classes, so it must not hold a lock of the map.
+            found = search(name);
+            BY_NAME.put(name, found);
+        }
+        return found.orElse(null);
+    }
+
+    /** Returns the one serializer of a common class, whether it is asked for by its class name or its stored name. */
+    private static @Nullable Serializer common(String name) {
+        StackReserve.require();
+        Serializer created = Values.create(name);
+        if (created == null) {
+            created = MutableCollections.create(name);
+        }
+        if (created == null) {
+            return null;
+        }
+        Optional<Serializer> earlier = BY_NAME.putIfAbsent(created.descriptor().name(), Optional.of(created));
+        return earlier == null ? created : earlier.orElseThrow();
+    }
+
+    private static Optional<Serializer> search(String name) {
+        Serializer common = common(name);
+        if (common != null && common.descriptor().name().equals(name)) {
+            return Optional.of(common);
+        }
+        for (BuiltIns family : values()) {
+            for (Serializer each : family.serializers().values()) {
+                if (each.descriptor().name().equals(name)) {
+                    return Optional.of(each);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the name of a JDK class, or of the JDK class that a tracked collection extends. The tracked collection's
+     * own name cannot be a case of a switch: relocating a jar rewrites the string, but not its compiled hash code.
+     */
+    private static String jdkName(Class<?> type) {
+        Class<?> each = type;
+        while (!isOfJdk(each.getName())) {
+            each = Objects.requireNonNull(each.getSuperclass());
+        }
+        return each.getName();
+    }
+
+    private static boolean isOfJdk(String name) {
+        return name.startsWith("java.");
+    }
+
+    public Map<Class<?>, Serializer> serializers() {
+        if (!initialized) {
+            StackReserve.require();
+            initialized = true;
+        }
+        return switch (this) {
+            case TIMES -> TimeSerializers.ALL;
+            case LINKED -> LinkedSerializers.ALL;
+            case IMMUTABLE -> ImmutableCollectionSerializers.ALL;
+            case HOLDERS -> HolderSerializers.ALL;
+            case ENUMS -> Enums.ALL;
+            case COMPARATORS -> Comparators.ALL;
+            case VIEWS -> Views.ALL;
+            case PLATFORM -> PlatformValues.ALL;
+        };
+    }
+}

@@ -1,0 +1,128 @@
+package dev.reknit.runtime.encoding.jdk;
+
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.state.collections.Shown;
+import java.lang.invoke.SerializedLambda;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The serializers of the JDK's constant comparators, and of those that wrap another comparator. */
+final class Comparators {
+    static final Map<Class<?>, Serializer> ALL = new HashMap<>();
+
+    private static final Class<?> REVERSED =
+            Collections.reverseOrder(String.CASE_INSENSITIVE_ORDER).getClass();
+
+    static {
+        constant("java.util.Comparator.naturalOrder", Comparator.<Integer>naturalOrder());
+        constant("java.util.Comparator.reverseOrder", Collections.reverseOrder());
+        constant("java.lang.String.CASE_INSENSITIVE_ORDER", String.CASE_INSENSITIVE_ORDER);
+        ofAnother(
+                "java.util.Collections.reverseOrder",
+                "",
+                (order, to) -> {},
+                from -> Collections::reverseOrder,
+                Collections.reverseOrder(String.CASE_INSENSITIVE_ORDER));
+        ofAnother(
+                "java.util.Comparator.nullsFirst",
+                "=first Z\n",
+                (order, to) -> to.putBoolean(order.compare(null, "") < 0),
+                from -> from.takeBoolean() ? Comparator::nullsFirst : Comparator::nullsLast,
+                Comparator.nullsFirst(null));
+        ALL.compute(Comparator.nullsFirst(null).getClass(), (type, plain) -> new Nulls(Objects.requireNonNull(plain)));
+    }
+
+    private Comparators() {}
+
+    private static void constant(String name, Comparator<?> value) {
+        ALL.put(value.getClass(), BuiltIn.value(value.getClass(), name, "", (any, to) -> {}, from -> value));
+    }
+
+    private static @Nullable Object inner(Comparator<?> order) {
+        if (order.getClass() == REVERSED) {
+            return order.reversed();
+        }
+        List<Object> of = Shown.by(order);
+        return of.isEmpty() ? null : of.get(0);
+    }
+
+    /**
+     * The serializer of comparators such as {@code nullsFirst}. The JDK does not expose a lambda that such a comparator
+     * wraps, so the comparator is then treated as a lambda itself.
+     */
+    private static final class Nulls extends Serializer {
+        private final Serializer plain;
+        private final Serializer ofLambda;
+
+        Nulls(Serializer plain) {
+            super(plain.type(), plain.shapes(), plain.descriptor());
+            this.plain = plain;
+            this.ofLambda = new RefusedSerializer(
+                    plain.type(), "which wraps a lambda: use an enum constant, or an object of a woven class");
+        }
+
+        private Serializer select(Object order) {
+            return inner((Comparator<?>) order) instanceof SerializedLambda ? ofLambda : plain;
+        }
+
+        @Override
+        public Serializer of(Object object) {
+            return select(object).of(object);
+        }
+
+        @Override
+        public void put(Object object, StateWriter to) {
+            select(object).put(object, to);
+        }
+
+        @Override
+        public void write(Object object, StateWriter to) {
+            select(object).write(object, to);
+        }
+
+        @Override
+        public Object make(StateReader from) {
+            return plain.make(from);
+        }
+    }
+
+    /** Registers a comparator that wraps another. */
+    private static void ofAnother(
+            String name,
+            String fields,
+            java.util.function.BiConsumer<Comparator<@Nullable Object>, StateWriter> write,
+            Function<StateReader, Function<@Nullable Comparator<Object>, Comparator<?>>> make,
+            Comparator<?> sample) {
+        ALL.put(
+                sample.getClass(),
+                BuiltIn.<Comparator<@Nullable Object>>object(
+                        sample.getClass(),
+                        name,
+                        fields + "=of Ljava/util/Comparator;",
+                        (order, to) -> {
+                            write.accept(order, to);
+                            to.putReference(inner(order));
+                        },
+                        from -> cast(make.apply(from).apply(other(from))),
+                        (made, from) -> {}));
+    }
+
+    @SuppressWarnings("unchecked") // The stored comparator accepts the elements of its collection.
+    private static @Nullable Comparator<Object> other(StateReader from) {
+        return (@Nullable Comparator<Object>) from.takeReference();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Comparator<@Nullable Object> cast(Comparator<?> order) {
+        return (Comparator<@Nullable Object>) order;
+    }
+}

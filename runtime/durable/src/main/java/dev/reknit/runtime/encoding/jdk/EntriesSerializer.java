@@ -1,0 +1,98 @@
+package dev.reknit.runtime.encoding.jdk;
+
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.state.collections.TableLength;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The serializer of a JDK map: its construction parameters, then its keys and values in order. */
+public final class EntriesSerializer extends Serializer {
+    private final ElementsSerializer.Basis<Map<?, ?>> basis;
+
+    private EntriesSerializer(Class<?> type, Shape shape, ElementsSerializer.Basis<Map<?, ?>> basis) {
+        super(type, List.of(shape), new Descriptor(Kind.BUILT_IN, List.of(shape), Contents.ENTRIES, 0, List.of()));
+        this.basis = basis;
+    }
+
+    static <M extends Map<?, ?>> Serializer of(Class<?> type, String name, ElementsSerializer.Basis<M> basis) {
+        @SuppressWarnings("unchecked") // A serializer is called only with objects of its class.
+        ElementsSerializer.Basis<Map<?, ?>> any =
+                (ElementsSerializer.Basis<Map<?, ?>>) (ElementsSerializer.Basis<?>) basis;
+        return new EntriesSerializer(type, any.shape(name), any);
+    }
+
+    @Override
+    public void writeFields(Object object, int size, StateWriter to) {
+        Map<?, ?> map = (Map<?, ?>) object;
+        to.putInt(TableLength.expected(map, size));
+        basis.write().accept(map, to);
+    }
+
+    @Override
+    public void write(Object object, StateWriter to) {
+        Map<?, ?> map = (Map<?, ?>) object;
+        writeFields(object, map.size(), to);
+        map.forEach((key, value) -> {
+            to.between();
+            to.putReference(key);
+            to.putReference(value);
+        });
+    }
+
+    @Override
+    public Object make(StateReader from) {
+        int size = from.takeSize();
+        Map<?, ?> made = basis.make().make(from, size);
+        TableLength.restore(made, size);
+        return made;
+    }
+
+    @Override
+    public void refill(Object there, StateReader from) {
+        TableLength.restore(there, from.peekSize());
+        super.refill(there, from);
+    }
+
+    @Override
+    public void clear(Object there) {
+        ((Map<?, ?>) there).clear();
+    }
+
+    @SuppressWarnings("unchecked") // The keys and values are those that the map held when it was saved.
+    private static Map<@Nullable Object, @Nullable Object> cast(Object map) {
+        return (Map<@Nullable Object, @Nullable Object>) map;
+    }
+
+    @Override
+    public int fill(Object made, StateReader from, int index) {
+        if (from.mustWaitForComparator(made)) {
+            return index;
+        }
+        Map<@Nullable Object, @Nullable Object> map = cast(made);
+        int count = index;
+        while (!from.atEnd() && !from.mustWait()) {
+            map.put(from.takeReference(), from.takeMapValue());
+            count++;
+        }
+        return count;
+    }
+
+    @Override
+    public void change(Object made, StateReader from) {
+        Map<@Nullable Object, @Nullable Object> map = cast(made);
+        while (!from.atEnd()) {
+            if (from.takeBoolean()) {
+                map.put(from.takeReference(), from.takeMapValue());
+            } else {
+                map.remove(from.takeReference());
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package dev.reknit.runtime.encoding.jdk;
+
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.state.collections.Shown;
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The serializers of views, such as {@link Collections#unmodifiableList}, which have no contents of their own. A view
+ * is saved as a reference to its backing collection, so that it still reflects that collection after recovery.
+ */
+final class Views extends Serializer {
+    static final Map<Class<?>, Serializer> ALL = new HashMap<>();
+
+    private static final TreeMap<Object, Object> MAP = new TreeMap<>();
+    private static final TreeSet<Object> SET = new TreeSet<>();
+
+    static {
+        // General views come first, so that a more specific one wins if both have the same class.
+        Views.<Collection<Object>>add("unmodifiableCollection", Collections::unmodifiableCollection, new ArrayList<>());
+        Views.<List<Object>>add(
+                "unmodifiableList", Collections::unmodifiableList, new ArrayList<>(), new LinkedList<>());
+        Views.<Set<Object>>add("unmodifiableSet", Collections::unmodifiableSet, SET);
+        Views.<SortedSet<Object>>add("unmodifiableSortedSet", Collections::unmodifiableSortedSet, SET);
+        Views.<NavigableSet<Object>>add("unmodifiableNavigableSet", Collections::unmodifiableNavigableSet, SET);
+        Views.<Map<Object, Object>>add("unmodifiableMap", Collections::unmodifiableMap, MAP);
+        Views.<SortedMap<Object, Object>>add("unmodifiableSortedMap", Collections::unmodifiableSortedMap, MAP);
+        Views.<NavigableMap<Object, Object>>add("unmodifiableNavigableMap", Collections::unmodifiableNavigableMap, MAP);
+        Views.<Collection<Object>>add("synchronizedCollection", Collections::synchronizedCollection, new ArrayList<>());
+        Views.<List<Object>>add(
+                "synchronizedList", Collections::synchronizedList, new ArrayList<>(), new LinkedList<>());
+        Views.<Set<Object>>add("synchronizedSet", Collections::synchronizedSet, SET);
+        Views.<SortedSet<Object>>add("synchronizedSortedSet", Collections::synchronizedSortedSet, SET);
+        Views.<NavigableSet<Object>>add("synchronizedNavigableSet", Collections::synchronizedNavigableSet, SET);
+        Views.<Map<Object, Object>>add("synchronizedMap", Collections::synchronizedMap, MAP);
+        Views.<SortedMap<Object, Object>>add("synchronizedSortedMap", Collections::synchronizedSortedMap, MAP);
+        Views.<NavigableMap<Object, Object>>add("synchronizedNavigableMap", Collections::synchronizedNavigableMap, MAP);
+        Views.<Map<Object, Boolean>>add("newSetFromMap", Collections::newSetFromMap, new HashMap<>());
+        Views.<Deque<Object>>add("asLifoQueue", Collections::asLifoQueue, new ArrayDeque<>());
+        // The empty sorted collections have their own classes, but behave as unmodifiable views.
+        ALL.put(
+                Collections.emptySortedSet().getClass(),
+                ALL.get(Collections.unmodifiableNavigableSet(SET).getClass()));
+        ALL.put(
+                Collections.emptySortedMap().getClass(),
+                ALL.get(Collections.unmodifiableNavigableMap(MAP).getClass()));
+        ALL.put(KeySetSerializer.PLAIN.type(), KeySetSerializer.PLAIN);
+        ALL.put(KeySetSerializer.TRACKED.type(), KeySetSerializer.TRACKED);
+        if (Runtime.version().feature() >= LinkedSerializers.JAVA_WITH_SEQUENCED) {
+            later("unmodifiableSequencedCollection", new ArrayList<>());
+            later("unmodifiableSequencedSet", new LinkedHashSet<>());
+            later("unmodifiableSequencedMap", new LinkedHashMap<>());
+        }
+    }
+
+    private final Function<StateReader, Object> make;
+
+    private Views(Class<?> type, String name, Function<StateReader, Object> make) {
+        super(type, List.of(shape(name)), Descriptor.of(Kind.BUILT_IN, List.of(shape(name))));
+        this.make = make;
+    }
+
+    private static Shape shape(String name) {
+        return Shape.parse(name + "\n=of Ljava/lang/Object;");
+    }
+
+    @SafeVarargs
+    private static <T> void add(String name, Function<T, Object> of, T... samples) {
+        Views serializer = new Views(
+                of.apply(samples[0]).getClass(),
+                "java.util.Collections." + name,
+                from -> of.apply(Views.<T>taken(from)));
+        for (T each : samples) {
+            ALL.put(of.apply(each).getClass(), serializer);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The decoder reports a backing collection of the wrong type.
+    private static <T> T taken(StateReader from) {
+        Object taken = from.takeReference();
+        if (taken == null) {
+            throw from.damaged("a view of nothing");
+        }
+        return (T) taken;
+    }
+
+    /** Registers a view whose factory method does not exist in Java 17. */
+    private static void later(String name, Object sample) {
+        Method method = Stream.of(Collections.class.getMethods())
+                .filter(each -> each.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+        Views.<Object>add(
+                name,
+                shown -> {
+                    try {
+                        return method.invoke(null, shown);
+                    } catch (ReflectiveOperationException e) {
+                        throw new IllegalArgumentException(e);
+                    }
+                },
+                sample);
+    }
+
+    @Override
+    public void write(Object object, StateWriter to) {
+        to.putReference(shown(object));
+    }
+
+    @Override
+    public Object make(StateReader from) {
+        return make.apply(from);
+    }
+
+    @Override
+    public void refill(Object there, StateReader from) {
+        from.refill(shown(there));
+    }
+
+    @Override
+    public Object shown(Object view) {
+        return Shown.by(view).get(0);
+    }
+}

@@ -1,0 +1,19 @@
+/**
+ * The serializers of JDK types. Start reading at {@link dev.reknit.runtime.encoding.jdk.BuiltIns}, which finds them.
+ *
+ * <p>To add a type, add an entry to the class of its family. No other package has to know it.
+ *
+ * <ul>
+ *   <li>Immutable values: {@code Values}, {@code TimeSerializers}, {@code PlatformValues}, {@code Comparators}.
+ *   <li>Objects that hold one or two values: {@code HolderSerializers}.
+ *   <li>Collections: {@code MutableCollections}, {@code LinkedSerializers}, {@code Enums},
+ *       {@code ImmutableCollectionSerializers}, {@code Views}.
+ * </ul>
+ *
+ * <p>The stored name and the fields of an entry become part of the format. If they change, {@code LegacySerializer} has
+ * to read the earlier ones.
+ */
+@NullMarked
+package dev.reknit.runtime.encoding.jdk;
+
+import org.jspecify.annotations.NullMarked;

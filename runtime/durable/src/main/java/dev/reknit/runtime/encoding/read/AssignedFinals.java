@@ -1,0 +1,118 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.Conversion;
+import dev.reknit.runtime.encoding.types.FieldMapping;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.Serializers;
+import java.lang.reflect.Field;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Assigns the saved values to those final fields of constructed objects that must not keep the constructor's value:
+ *
+ * <ul>
+ *   <li>fields that, according to the weaver, are initialized from a clock or a random source, such as ids and
+ *       timestamps;
+ *   <li>fields that hold a mutable library object that cannot be filled in place.
+ * </ul>
+ *
+ * <p>Not thread-safe.
+ */
+final class AssignedFinals {
+    /** The constant with the names of a class's generated fields, separated by commas. */
+    private static final String GENERATED = "reknit$generated";
+
+    private static final ClassValue<Set<String>> NAMES = new ClassValue<>() {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+            try {
+                Field constant = type.getDeclaredField(GENERATED);
+                constant.setAccessible(true);
+                return Set.of(String.valueOf(constant.get(null)).split(","));
+            } catch (ReflectiveOperationException none) {
+                return Set.of();
+            }
+        }
+    };
+
+    private final ObjectLoader graph;
+    private final List<Runnable> afterFinals;
+    private final BitSet replaced = new BitSet(0);
+
+    /** The mutable objects in generated fields, whose own final fields may hold the generated value. */
+    private final BitSet generated = new BitSet(0);
+
+    AssignedFinals(ObjectLoader graph, List<Runnable> afterFinals) {
+        this.graph = graph;
+        this.afterFinals = afterFinals;
+    }
+
+    private static boolean isGenerated(Field field) {
+        return NAMES.get(field.getDeclaringClass()).contains(field.getName());
+    }
+
+    boolean isReplaced(int slot) {
+        return replaced.get(slot);
+    }
+
+    /** Assigns the fields of one woven object. The input is positioned at its first field, and is not advanced. */
+    void assign(Object there, Serializer serializer, int slot, ByteInput saved) {
+        StoredClass type = graph.stored().typeOf(slot);
+        StateReader in = new StateReader(graph);
+        in.enter(saved.bytes, saved.at, saved.end, -1);
+        int[] places = new int[type.fields().size()];
+        for (int i = 0; i < places.length; i++) {
+            places[i] = in.at;
+            graph.stored().scan().skip(type.fields().get(i).letter(), in, null);
+        }
+        FieldMapping mapping = ResolvedClass.of(type).mapping();
+        for (int place = 0; place < (mapping == null ? type.finals : mapping.finals()); place++) {
+            int source = mapping == null ? place : mapping.sources()[place];
+            if (source >= 0) {
+                in.at = places[source];
+                assign(
+                        serializer.field(place),
+                        there,
+                        generated.get(slot),
+                        type.fields().get(source),
+                        in);
+            }
+        }
+    }
+
+    private void assign(Field field, Object there, boolean inGenerated, Shape.Field stored, StateReader in) {
+        boolean isGenerated = inGenerated || isGenerated(field);
+        if (stored.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
+            in.at++;
+            assignObject(field, there, isGenerated, in.number());
+        } else if (isGenerated && Serializers.isInline(Instances.get(field, there))) {
+            Object value = in.boxed(stored.letter());
+            Instances.set(
+                    field,
+                    there,
+                    Conversion.to(Conversion.letter(field.getType().descriptorString()), value, stored));
+        }
+    }
+
+    private void assignObject(Field field, Object there, boolean isGenerated, long number) {
+        int slot = graph.stored().slot(number);
+        Descriptor saved = graph.stored().typeOf(slot).descriptor;
+        if (Form.of(saved) == Form.RESOLVED || (isGenerated && saved.isFixed())) {
+            replaced.set(slot);
+            afterFinals.add(() -> Instances.set(field, there, graph.object(number)));
+        } else if (isGenerated) {
+            generated.set(slot);
+        }
+    }
+}

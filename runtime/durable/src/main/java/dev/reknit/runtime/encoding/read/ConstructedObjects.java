@@ -1,0 +1,143 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.jdk.BuiltIn;
+import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
+import dev.reknit.runtime.encoding.jdk.LegacySerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Slots;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores saved state into objects that already exist: a durable object, and the objects that its constructor has put
+ * into final fields. Not thread-safe.
+ */
+final class ConstructedObjects {
+    /** The final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
+    final List<String> differing = new ArrayList<>(0);
+
+    /** Actions to run once all final fields have been paired with saved objects. */
+    private final List<Runnable> afterFinals = new ArrayList<>(0);
+
+    private final ObjectLoader graph;
+    private final StoredGraph stored;
+    private final Slots slots;
+    private final StateReader reader;
+    private final FixedParts fixed;
+    private final AssignedFinals assigned;
+
+    ConstructedObjects(ObjectLoader graph) {
+        this.graph = graph;
+        stored = graph.stored();
+        slots = stored.slots();
+        reader = graph.reader;
+        fixed = new FixedParts(graph);
+        assigned = new AssignedFinals(graph, afterFinals);
+    }
+
+    /** Binds a number to the object in a final field, and restores the saved state into that object. */
+    void refill(long number, @Nullable Object there) {
+        int slot = stored.slot(number);
+        StoredClass type = stored.typeOf(slot);
+        if (there == null) {
+            throw new StateReadException("A final field is null, and the saved state has a " + type.descriptor.name()
+                    + " for it. Make the field not final, or let the constructor set it.");
+        }
+        if (graph.bindsOwner(slot, there)) {
+            return;
+        }
+        Serializer serializer = graph.formNow(slot, there);
+        if (slots.objects[slot] == there) {
+            return;
+        }
+        FinalFields.checkStillWoven(serializer, type.descriptor);
+        if (Form.of(serializer.descriptor()) == Form.IMMUTABLE && type.descriptor.isFixed()) {
+            if (fixed.leadsToChange(number)) {
+                fixed.refill(slot, there);
+            }
+            return;
+        }
+        if (!serializer.fillsLater()) {
+            refillFixed(slot, there, serializer);
+            return;
+        }
+        Serializer saved = graph.serializer(type);
+        if (saved instanceof LegacySerializer) {
+            return; // The earlier version stored this type as immutable, so there is nothing to restore.
+        }
+        FinalFields.check(
+                there,
+                slots.objects[slot],
+                type.descriptor,
+                saved instanceof SaveableSerializer ? saved : null,
+                serializer);
+        graph.bindGiven(slot, there);
+        serializer.clear(there);
+        StateReader.Place place = graph.enter(slot, slot);
+        reader.begin(type);
+        if (serializer instanceof SaveableSerializer) {
+            assigned.assign(there, serializer, slot, reader);
+            differing.addAll(FinalFields.differing(there, type, reader, graph));
+        }
+        serializer.refill(there, reader);
+        graph.loadLater(slot, place);
+        if (serializer instanceof BuiltIn && type.descriptor.isFixed()) {
+            fixed.refill(slot, there);
+        }
+    }
+
+    /** Keeps an immutable object as the constructor created it, but restores the mutable objects that it holds. */
+    private void refillFixed(int slot, Object there, Serializer today) {
+        StoredClass type = stored.typeOf(slot);
+        String name = type.descriptor.name();
+        if (name.equals(Descriptor.AS_LIST)) {
+            if (name.equals(today.descriptor().name()) && slots.objects[slot] == null) {
+                slots.objects[slot] = there;
+                afterFinals.add(() -> replaceElements(slot, there));
+            }
+        } else if (type.descriptor.isFixed() && fixed.leadsToChange(slots.number(slot))) {
+            boolean isAlike = today instanceof ImmutableCollectionSerializers
+                    ? today.descriptor().contents() == type.descriptor.contents()
+                    : today == ResolvedClass.of(type).serializer(graph.types());
+            if (isAlike) {
+                fixed.refill(slot, there);
+            }
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The elements were saved from the list in this field.
+    private void replaceElements(int slot, Object there) {
+        List<Object> list = (List<Object>) there;
+        StateReader.Place place = graph.enter(slot, -1);
+        reader.begin(StoredClass.NONE);
+        List<Object> saved = ImmutableCollectionSerializers.takeAll(reader);
+        reader.goBack(place);
+        if (saved.size() == list.size()) {
+            Collections.copy(list, saved);
+        } else {
+            differing.add("a list of Arrays.asList");
+            graph.outdated(); // The current elements are not in any checkpoint.
+        }
+    }
+
+    boolean isReplaced(int slot) {
+        return assigned.isReplaced(slot);
+    }
+
+    /** Runs the actions that had to wait until all final fields were paired with saved objects. */
+    void finish() {
+        while (!afterFinals.isEmpty()) {
+            afterFinals.remove(afterFinals.size() - 1).run();
+        }
+    }
+}

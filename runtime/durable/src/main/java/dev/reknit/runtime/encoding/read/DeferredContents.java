@@ -1,0 +1,259 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+
+/**
+ * Defers filling the collections that call {@code hashCode} or a comparator on their keys: maps and sets whose keys are
+ * objects, and all collections with a comparator. Changes with such keys are deferred too. The collections are filled
+ * after everything else is loaded, starting with the collections that another collection's keys refer to. If the
+ * collections refer to each other, some key is inevitably hashed before it is complete. So at the end, the collections
+ * that cannot find their keys are refilled.
+ */
+final class DeferredContents {
+    private static final int MAX_PASSES = 10;
+
+    private final ObjectLoader graph;
+    private final StoredGraph stored;
+    private final Map<Integer, Waiting> waiting = new HashMap<>();
+    private final Deque<Waiting> order = new ArrayDeque<>();
+    private final Deque<Waiting> passedOver = new ArrayDeque<>();
+    private final BitSet seen = new BitSet();
+
+    /** The collections that were filled late since the last {@link #settle}. */
+    private final BitSet filled = new BitSet();
+
+    /** The collections that lack entries. */
+    private final BitSet lacking = new BitSet();
+
+    private boolean now;
+
+    DeferredContents(ObjectLoader graph, StoredGraph stored) {
+        this.graph = graph;
+        this.stored = stored;
+    }
+
+    /** The position at which filling an object was suspended. */
+    private record Waiting(int slot, int piece, int at, int count) {}
+
+    void add(int slot, int piece, int at, int count) {
+        Waiting added = new Waiting(slot, piece, at, count);
+        waiting.put(slot, added);
+        order.add(added);
+    }
+
+    void clear() {
+        waiting.clear();
+        order.clear();
+        passedOver.clear();
+        seen.clear();
+        filled.clear();
+        lacking.clear();
+        now = false;
+    }
+
+    /** Returns whether a deferred collection is being filled, so that its keys are complete. */
+    boolean isNow() {
+        return now;
+    }
+
+    /** Sets whether a deferred collection is being filled, and returns the previous setting. */
+    boolean now(boolean is) {
+        boolean before = now;
+        now = is;
+        return before;
+    }
+
+    /** Fills all deferred collections. */
+    void fillAll() {
+        while (!order.isEmpty() || !passedOver.isEmpty()) {
+            fillIfWaiting((order.isEmpty() ? passedOver : order).removeFirst().slot, any -> false);
+        }
+    }
+
+    /** Fills the deferred collections, except those that match {@code later}, which are left for {@link #fillAll}. */
+    void fillAllBut(IntPredicate later) {
+        while (!order.isEmpty()) {
+            Waiting next = order.removeFirst();
+            if (waiting.containsKey(next.slot) && later.test(next.slot)) {
+                passedOver.add(next);
+            } else {
+                fillIfWaiting(next.slot, later);
+            }
+        }
+    }
+
+    boolean isWaiting(int slot) {
+        return waiting.containsKey(slot);
+    }
+
+    /** Fills one deferred collection, after those that its keys refer to, except any that match {@code later}. */
+    void fillIfWaiting(int slot, IntPredicate later) {
+        Waiting next = waiting.get(slot);
+        if (next != null) {
+            fill(begin(next), later);
+        }
+    }
+
+    /** A collection whose keys were instantiated, and the reachable objects that are still to be visited. */
+    private record Begun(Waiting waiting, List<Integer> open) {}
+
+    /**
+     * Fills a collection after all deferred collections that its keys refer to. Avoids recursion, since sets of
+     * neighbours can chain through a whole graph.
+     */
+    private void fill(Begun first, IntPredicate later) {
+        Deque<Begun> begun = new ArrayDeque<>(List.of(first));
+        for (Begun last = begun.peek(); last != null; last = begun.peek()) {
+            if (last.open.isEmpty()) {
+                end(begun.pop().waiting);
+                continue;
+            }
+            int slot = last.open.remove(last.open.size() - 1);
+            if (!seen.get(slot)) {
+                seen.set(slot);
+                references(slot, last.open);
+                Waiting inner = waiting.get(slot);
+                if (inner != null && !later.test(slot)) {
+                    begun.push(begin(inner));
+                }
+            }
+        }
+    }
+
+    private Begun begin(Waiting next) {
+        waiting.remove(next.slot);
+        List<Integer> open = new ArrayList<>();
+        keysOf(next, open);
+        for (int each : open) {
+            graph.object(stored.slots().number(each));
+        }
+        graph.drain();
+        return new Begun(next, open);
+    }
+
+    private void end(Waiting next) {
+        filled.set(next.slot);
+        boolean before = now(true);
+        if (!graph.tryToFill(next.slot, next.piece, next.at, next.count)) {
+            lacking.set(next.slot);
+        }
+        now = before;
+        graph.drain();
+    }
+
+    /** Notes that a map or set has treated two keys as equal. */
+    void collapsed(int slot) {
+        lacking.set(slot);
+    }
+
+    /**
+     * Refills the collections that were filled too early. Called when all objects are loaded.
+     *
+     * @param constructed the slots of the objects that their own constructors have created
+     * @param broken receives the names of the maps and sets that still lack entries, or cannot find them
+     */
+    void settle(BitSet constructed, Consumer<String> broken) {
+        if (filled.isEmpty() && lacking.isEmpty()) {
+            return;
+        }
+        filled.or(lacking);
+        int[] all = filled.stream().toArray();
+        int[] wrong = forgetHashes(constructed) ? all : wrong(all);
+        for (int pass = 0, before = Integer.MAX_VALUE;
+                wrong.length > 0 && wrong.length < before && pass < MAX_PASSES;
+                pass++) {
+            before = pass == 0 ? Integer.MAX_VALUE : wrong.length;
+            Arrays.stream(wrong).forEach(each -> fillAgain(each, false));
+            wrong = wrong(all);
+        }
+        for (int each : all) {
+            // A queue's order cannot be tested, so refill it. A comparator that still throws is now reported.
+            if (lacking.get(each) || stored.slots().objects[each] instanceof Queue) {
+                fillAgain(each, true);
+            }
+        }
+        Arrays.stream(wrong)
+                .forEach(each -> broken.accept(stored.typeOf(each).descriptor.name()));
+        filled.clear();
+        lacking.clear();
+    }
+
+    /**
+     * Clears the hash codes that objects may have cached while they were incomplete. Returns whether there were any.
+     */
+    private boolean forgetHashes(BitSet constructed) {
+        boolean any = false;
+        for (int slot = 0; slot < stored.slots().count(); slot++) {
+            if (stored.slots().objects[slot] instanceof Saveable made && !constructed.get(slot) && graph.isNew(slot)) {
+                any |= Settling.of(made.getClass()).forgetNumbers(made);
+            }
+        }
+        return any;
+    }
+
+    private int[] wrong(int[] slots) {
+        return Arrays.stream(slots)
+                .filter(each -> lacking.get(each) || !findsItsKeys(each))
+                .toArray();
+    }
+
+    private boolean findsItsKeys(int slot) {
+        Object made = stored.slots().objects[slot];
+        return !((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Set<?> keys)
+                || keys.stream().allMatch(keys::contains);
+    }
+
+    private void fillAgain(int slot, boolean isLast) {
+        lacking.clear(slot);
+        int at = graph.empty(slot);
+        boolean before = now(true);
+        if (isLast) {
+            graph.fill(slot, -1, at, 0);
+        } else if (!graph.tryToFill(slot, -1, at, 0)) {
+            lacking.set(slot);
+        }
+        now = before;
+        graph.drain();
+        fillAll();
+    }
+
+    private void keysOf(Waiting next, List<Integer> to) {
+        Descriptor type = stored.typeOf(next.slot).descriptor;
+        List<Piece> pieces = stored.pieces(next.slot);
+        for (int i = next.piece; i < pieces.size(); i++) {
+            ByteInput in = i < 0 ? stored.input(next.slot) : stored.input(pieces.get(i));
+            if (i == next.piece) {
+                in.at = next.at;
+            }
+            stored.scan()
+                    .keys(
+                            type,
+                            i >= 0 && pieces.get(i).kind() == DescriptorTable.CHANGES,
+                            in,
+                            number -> to.add(stored.slot(number)));
+        }
+    }
+
+    /** Collects the slots of all objects that an object refers to. */
+    private void references(int slot, List<Integer> to) {
+        stored.scan().object(stored, slot, number -> to.add(stored.slot(number)));
+    }
+}

@@ -1,0 +1,170 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the objects of a stored graph that use their parts during construction, and so cannot be
+ * {@linkplain DeferredContents filled later}: a {@code Set.of} or {@code Map.of} whose keys are objects, and a record
+ * whose constructor copies or checks its components. Not thread-safe.
+ */
+final class EagerObjects {
+    private static final Set<String> HASHING = Set.of(
+            "java.util.Set.of",
+            "java.util.Map.of",
+            "java.util.Collections.unmodifiableSet",
+            "java.util.Collections.unmodifiableMap");
+
+    private final StoredGraph stored;
+
+    /** The record classes that are known so far to be eager. */
+    private final Set<StoredClass> records = new HashSet<>();
+
+    private final BitSet all = new BitSet();
+
+    /**
+     * The slots that have been examined. The next field holds the examined slots whose instantiation requires an eager
+     * object.
+     */
+    private final BitSet known = new BitSet();
+
+    private final BitSet leading = new BitSet();
+    private boolean searched;
+
+    EagerObjects(StoredGraph stored) {
+        this.stored = stored;
+    }
+
+    /** Discards the results, because the graph has changed. */
+    void clear() {
+        if (searched) {
+            searched = false;
+            all.clear();
+            known.clear();
+            leading.clear();
+        }
+    }
+
+    /** Notes that the instances of a record class are eager. */
+    void add(StoredClass record) {
+        records.add(record);
+        clear();
+    }
+
+    private boolean isAny() {
+        if (!searched) {
+            searched = true;
+            Set<StoredClass> types = new HashSet<>(records);
+            for (StoredClass each : stored.classes()) {
+                if (Form.isEager(each.descriptor)
+                        || (each.fields().isEmpty() && HASHING.contains(each.descriptor.name()))) {
+                    types.add(each);
+                }
+            }
+            for (int slot = 0; !types.isEmpty() && slot < stored.slots().count(); slot++) {
+                boolean isThere = stored.slots().classes[slot] != 0;
+                if (isThere
+                        && types.contains(stored.typeOf(slot))
+                        && !parts(slot).isEmpty()) {
+                    all.set(slot);
+                }
+            }
+        }
+        return !all.isEmpty();
+    }
+
+    boolean has(int slot) {
+        return isAny() && all.get(slot);
+    }
+
+    /** Returns the slots of an eager object's keys or components. */
+    List<Integer> parts(int slot) {
+        List<Integer> parts = new ArrayList<>();
+        Descriptor type = stored.typeOf(slot).descriptor;
+        ByteInput in = stored.input(slot);
+        in.at = stored.slots().starts[slot];
+        stored.scan().fields(type, in, each -> parts.add(stored.slot(each)));
+        stored.scan().keys(type, false, in, each -> parts.add(stored.slot(each)));
+        return parts;
+    }
+
+    /** Returns whether filling an object's fields and contents requires instantiating an eager object. */
+    boolean isNeededBy(int slot) {
+        return isAny() && refersTo(slot, this::isMadeWith);
+    }
+
+    /** Returns whether filling an object requires one of the objects that are currently being instantiated. */
+    boolean needsOneOf(int slot, BitSet underWay) {
+        Set<Integer> seen = new HashSet<>();
+        return refersTo(slot, start -> {
+            boolean[] found = {false};
+            IntPredicate todo = each -> stored.slots().objects[each] == null && !found[0] && !seen.contains(each);
+            if (isMadeWith(start)) {
+                FinalFields.deepestFirst(stored, start, todo, each -> found[0] |= seen.add(each) && underWay.get(each));
+            }
+            return found[0];
+        });
+    }
+
+    private boolean refersTo(int slot, IntPredicate which) {
+        boolean[] found = {false};
+        stored.scan().object(stored, slot, each -> found[0] = found[0] || which.test(stored.slot(each)));
+        return found[0];
+    }
+
+    /** Returns whether an object is not yet instantiated, and instantiating it requires an eager object. */
+    boolean isMadeWith(int slot) {
+        if (stored.slots().objects[slot] != null || !isAny()) {
+            return false;
+        }
+        if (!known.get(slot)) {
+            FinalFields.deepestFirst(
+                    stored, slot, each -> !known.get(each) && stored.slots().objects[each] == null, this::look);
+        }
+        return leading.get(slot);
+    }
+
+    private void look(int slot) {
+        known.set(slot);
+        if (all.get(slot)) {
+            leading.set(slot);
+        }
+        stored.scan().made(stored.typeOf(slot), stored.input(slot), each -> {
+            if (leading.get(stored.slot(each))) {
+                leading.set(slot);
+            }
+        });
+    }
+
+    /**
+     * Enumerates the names of the created sets and maps that cannot find all their keys, because an incomplete key was
+     * hashed.
+     */
+    void forEachBroken(BitSet constructed, Consumer<String> to) {
+        @Nullable Object[] objects = stored.slots().objects;
+        for (int slot = all.nextSetBit(0); slot >= 0; slot = all.nextSetBit(slot + 1)) {
+            Object made =
+                    constructed.get(slot) || Form.of(stored.typeOf(slot).descriptor) != null ? null : objects[slot];
+            if ((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Collection<?> has
+                    && !(made instanceof Record)) {
+                List<Integer> keys = parts(slot);
+                if (has.size() < keys.size() || !keys.stream().allMatch(each -> has.contains(objects[each]))) {
+                    to.accept(stored.typeOf(slot).descriptor.name());
+                }
+            }
+        }
+    }
+}

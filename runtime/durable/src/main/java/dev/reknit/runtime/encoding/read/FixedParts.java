@@ -1,0 +1,223 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Refusal;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.FieldMapping;
+import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.Numbers;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.UnwovenParts;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fills the mutable objects that a final field reaches through an immutable one: the list in a record, the dates in a
+ * {@code List.of}, the array in an {@code Optional}. The objects that the constructor created are paired with the saved
+ * ones by name, key or position. Not thread-safe.
+ */
+final class FixedParts {
+    /** The largest set whose elements are paired; pairing takes quadratic time. */
+    private static final int MAX_OF_SET = 256;
+
+    private final ObjectLoader graph;
+    private final StoredGraph stored;
+
+    /** The slots from which no mutable object is reachable. */
+    private final BitSet constant = new BitSet();
+
+    FixedParts(ObjectLoader graph) {
+        this.graph = graph;
+        this.stored = graph.stored();
+    }
+
+    /**
+     * Fills the parts of an object of the saved class, or of an equivalent collection.
+     *
+     * @throws StateReadException if the pairing is ambiguous
+     */
+    void refill(int slot, Object there) {
+        StoredClass type = stored.typeOf(slot);
+        ByteInput in = stored.input(slot);
+        in.at = stored.slots().starts[slot];
+        if (Form.of(type.descriptor) != null) {
+            refillForm(type, in, there);
+        } else if (there instanceof Record record) {
+            refill(type, in, record);
+        } else if (there instanceof Map<?, ?> map && map.size() > 1) {
+            refill(in, map);
+        } else {
+            List<Long> saved = new ArrayList<>();
+            stored.scan().made(type, in, saved::add);
+            List<Object> held = held(to -> Serializers.of(there).write(there, to));
+            if (there instanceof Set && (saved.size() > 1 || held.size() > 1)) {
+                saved.stream()
+                        .filter(this::leadsToChange)
+                        .forEach(each -> pair(List.of(each), alike(each, held), there));
+            } else {
+                pair(saved, held, there);
+            }
+        }
+    }
+
+    /**
+     * Fills the parts of a serialized form, pairing them by position. That is correct only if the keys and other values
+     * between the parts are unchanged.
+     */
+    private void refillForm(StoredClass type, ByteInput in, Object there) {
+        List<Long> saved = new ArrayList<>();
+        stored.scan().made(type, new ByteInput(in.bytes, in.at, in.end), saved::add);
+        List<@Nullable Object> contents = FormSerializer.contents(there);
+        stored.scan().skip('L', in, null);
+        boolean isAligned = true;
+        for (Object each : contents.subList(Math.min(1, contents.size()), contents.size())) {
+            isAligned = isAligned && !in.atEnd() && matches(in, each);
+        }
+        pair(saved, isAligned ? held(to -> Serializers.of(there).write(there, to)) : List.of(), there);
+    }
+
+    private boolean matches(ByteInput in, @Nullable Object value) {
+        boolean isObject = in.bytes[in.at] == Tag.OBJECT;
+        if (isObject || in.bytes[in.at] == Tag.NULL || !Serializers.isInline(value)) {
+            return next('L', in).isEmpty() == Serializers.isInline(value);
+        }
+        return graph.value(in).equals(value);
+    }
+
+    /**
+     * Returns the elements of a set that match a saved object. A set has no order, so elements are matched by their
+     * classes and the values of their final fields, such as a name.
+     */
+    private List<Object> alike(long saved, List<Object> elements) {
+        if (elements.size() > MAX_OF_SET) {
+            return List.of();
+        }
+        int slot = stored.slot(saved);
+        StoredClass type = stored.typeOf(slot);
+        ByteInput in = stored.input(slot);
+        in.at = stored.slots().starts[slot];
+        return elements.stream()
+                .filter(each -> Serializers.of(each).descriptor().name().equals(type.descriptor.name()))
+                .filter(each -> FinalFields.differing(each, type, in, graph).isEmpty())
+                .toList();
+    }
+
+    private void refill(StoredClass type, ByteInput in, Record there) {
+        List<List<Long>> saved = new ArrayList<>();
+        type.fields().forEach(each -> saved.add(next(each.letter(), in)));
+        FieldMapping mapping = ResolvedClass.of(type).mapping();
+        RecordComponent[] components = there.getClass().getRecordComponents();
+        for (int i = 0; i < components.length; i++) {
+            int source = mapping == null ? i : mapping.sources()[i];
+            if (source >= 0 && !saved.get(source).isEmpty()) {
+                Object value = get(components[i], there);
+                pair(saved.get(source), held(to -> to.putReference(value)), there);
+            }
+        }
+    }
+
+    private static @Nullable Object get(RecordComponent component, Record from) {
+        try {
+            Method accessor = component.getAccessor();
+            accessor.setAccessible(true);
+            return accessor.invoke(from);
+        } catch (ReflectiveOperationException failed) {
+            throw new StateReadException(component + " of " + from.getClass().getName() + " cannot be read", failed);
+        }
+    }
+
+    private void refill(ByteInput in, Map<?, ?> there) {
+        while (!in.atEnd()) {
+            ByteInput key = new ByteInput(in.bytes, in.at, in.end);
+            List<Long> ofKey = next('L', in);
+            List<Long> saved = next('L', in);
+            pair(ofKey, List.of(), there);
+            if (saved.stream().anyMatch(this::leadsToChange)) {
+                Object value = ofKey.isEmpty() && key.bytes[key.at] != Tag.NULL ? there.get(graph.value(key)) : null;
+                pair(saved, held(to -> to.putReference(value)), there);
+            }
+        }
+    }
+
+    private List<Long> next(char letter, ByteInput in) {
+        List<Long> numbers = new ArrayList<>(1);
+        stored.scan().skip(letter, in, numbers::add);
+        return numbers;
+    }
+
+    private void pair(List<Long> saved, List<Object> there, Object holder) {
+        for (int i = 0; i < saved.size(); i++) {
+            if (!leadsToChange(saved.get(i))) {
+                continue;
+            }
+            if (saved.size() != there.size()) {
+                throw new StateReadException("A final field leads to a "
+                        + Serializers.of(holder).descriptor().name()
+                        + ", which cannot be filled, and it is ambiguous which of its elements is the "
+                        + stored.typeOf(stored.slot(saved.get(i))).descriptor.name()
+                        + " of the saved state. Make the field not final.");
+            }
+            graph.refill(saved.get(i), there.get(i));
+        }
+    }
+
+    /** Returns the objects that a write action refers to, in the order in which they are written. */
+    private static List<Object> held(Consumer<StateWriter> write) {
+        List<Object> held = new ArrayList<>();
+        StateWriter to = new StateWriter(new ClassTable(), new Numbers() {
+            @Override
+            public long find(Object object) {
+                held.add(object);
+                return held.size();
+            }
+
+            @Override
+            public long add(Object object) {
+                throw new AssertionError("each has a number");
+            }
+        });
+        try {
+            write.accept(to);
+        } catch (Refusal refusal) {
+            Class<?> type = refusal.type();
+            throw type != null && UnwovenParts.isUnwoven(type)
+                    ? UnwovenParts.failure(type)
+                    : new StateReadException("A final field leads to " + refusal.getMessage());
+        }
+        return held;
+    }
+
+    /** Returns whether a saved object, or any object reachable from it, is mutable. */
+    boolean leadsToChange(long number) {
+        Deque<Integer> ahead = new ArrayDeque<>(List.of(stored.slot(number)));
+        List<Integer> met = new ArrayList<>();
+        for (Integer slot = ahead.poll(); slot != null; slot = ahead.poll()) {
+            if (!stored.typeOf(slot).descriptor.isFixed()) {
+                met.forEach(constant::clear);
+                return true;
+            }
+            if (!constant.get(slot)) {
+                constant.set(slot);
+                met.add(slot);
+                stored.scan().object(stored, slot, each -> ahead.add(stored.slot(each)));
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,148 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Schedules the loading of fields and contents for a {@link ObjectLoader}. Objects are loaded in order of creation, so
+ * that deep structures need no deep stack. Not thread-safe.
+ *
+ * <p>An object that refers to an {@linkplain EagerObjects eager object} is postponed until all others are loaded. Its
+ * remaining fields are loaded earlier, since it may itself be a key.
+ */
+final class LoadOrder {
+    /**
+     * The nesting depth up to which eager objects receive completely loaded arguments. Beyond it, woven objects among
+     * the arguments lack the fields that need another eager object.
+     */
+    private static final int MAX_NESTED = 8;
+
+    private final ObjectLoader graph;
+    private final StoredGraph stored;
+    private final EagerObjects eager;
+    private final BitSet underWay;
+    private final FillQueue queue = new FillQueue();
+    private final BitSet postponed = new BitSet();
+    private final FillQueue postponedInOrder = new FillQueue();
+
+    /** The slots that were visited as reachable from an eager object. */
+    private final BitSet reached = new BitSet();
+
+    private final BitSet prepared = new BitSet();
+
+    /** The number of eager objects under construction. */
+    private int nested;
+
+    /**
+     * Creates an empty schedule.
+     *
+     * @param underWay the slots of the objects that are created or under construction
+     */
+    LoadOrder(ObjectLoader graph, StoredGraph stored, EagerObjects eager, BitSet underWay) {
+        this.graph = graph;
+        this.stored = stored;
+        this.eager = eager;
+        this.underWay = underWay;
+    }
+
+    void clear() {
+        queue.clear();
+        postponed.clear();
+        postponedInOrder.clear();
+        reached.clear();
+        prepared.clear();
+        nested = 0;
+    }
+
+    /** Queues a newly created object for loading. */
+    void add(int slot) {
+        queue.add(slot);
+    }
+
+    /** Loads all queued objects. While an eager object is under construction, skips those that need another one. */
+    void drain() {
+        boolean before = graph.late().now(false);
+        while (!queue.isEmpty() || (nested == 0 && !postponedInOrder.isEmpty())) {
+            if (queue.isEmpty()) {
+                loadIfPostponed(postponedInOrder.take());
+            } else {
+                loadOrPostpone(queue.take());
+            }
+        }
+        boolean unused = graph.late().now(before);
+    }
+
+    private void loadOrPostpone(int slot) {
+        if (!eager.isNeededBy(slot)) {
+            graph.load(slot);
+            return;
+        }
+        postponed.set(slot);
+        postponedInOrder.add(slot);
+        if (stored.slots().objects[slot] instanceof Saveable) {
+            graph.loadWithoutEager(slot);
+        }
+    }
+
+    private void loadIfPostponed(int slot) {
+        if (postponed.get(slot)) {
+            postponed.clear(slot);
+            graph.load(slot);
+        }
+    }
+
+    /** Loads the objects reachable from an eager object, except those that depend on an object under construction. */
+    void finishPartsOf(int slot) {
+        nested++;
+        loadAndFill();
+        List<Integer> parts = eager.parts(slot);
+        if (nested > MAX_NESTED) {
+            makeDeepestFirst(parts);
+        }
+        Deque<Integer> ahead = new ArrayDeque<>(parts);
+        for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
+            if (!reached.get(next)
+                    && stored.slots().objects[next] != null
+                    && (nested <= MAX_NESTED || !isWoven(next))) {
+                reached.set(next);
+                if ((postponed.get(next) || graph.late().isWaiting(next)) && !eager.needsOneOf(next, underWay)) {
+                    loadIfPostponed(next);
+                    graph.late().fillIfWaiting(next, eager::isNeededBy);
+                    loadAndFill();
+                }
+                stored.scan().object(stored, next, each -> ahead.add(stored.slot(each)));
+            }
+        }
+        nested--;
+    }
+
+    /** Creates the innermost records first, since records and lists can nest deeper than the stack allows. */
+    private void makeDeepestFirst(List<Integer> parts) {
+        Deque<Integer> open = new ArrayDeque<>(parts);
+        for (Integer next = open.poll(); next != null; next = open.poll()) {
+            if (next < 0) {
+                if (eager.has(~next) && !underWay.get(~next) && !eager.needsOneOf(~next, underWay)) {
+                    Object unused = graph.object(stored.slots().number(~next));
+                }
+            } else if (!prepared.get(next) && !isWoven(next)) {
+                prepared.set(next);
+                open.push(~next);
+                stored.scan().object(stored, next, each -> open.push(stored.slot(each)));
+            }
+        }
+    }
+
+    private void loadAndFill() {
+        drain();
+        graph.late().fillAllBut(eager::isNeededBy);
+    }
+
+    private boolean isWoven(int slot) {
+        return stored.typeOf(slot).descriptor.kind() == Kind.OBJECT;
+    }
+}

@@ -1,0 +1,665 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateOwners;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownObject;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.Slots;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.types.CopiedComponent;
+import dev.reknit.runtime.encoding.types.FieldsSerializer;
+import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.GeneratedSubclassSerializer;
+import dev.reknit.runtime.encoding.types.OwnerSerializer;
+import dev.reknit.runtime.encoding.types.ReadContext;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.internal.Host;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and fills the objects of a {@link GraphDecoding}. Not thread-safe.
+ *
+ * <p>An object is created at the first reference to it, by generated code that reads its final fields. Its other fields
+ * and its contents are loaded later, in {@link LoadOrder}. Hashed and sorted collections are filled last, by
+ * {@link DeferredContents}.
+ */
+public final class ObjectLoader implements ReadContext {
+    private final StateTypes types;
+    private final StoredGraph stored = new StoredGraph();
+    private final Slots slots = stored.slots();
+    public final Set<String> collapsed = new TreeSet<>();
+    private final List<CopiedComponent> copies = new ArrayList<>(0);
+    final StateReader reader = new StateReader(this);
+    private final DeferredContents late = new DeferredContents(this, stored);
+    private final LibraryTables libraryTables = new LibraryTables();
+    private final ConstructedObjects finals = new ConstructedObjects(this);
+    /** The comparators and clocks that the root's constructor has set. */
+    private Map<ConstructorValues.Name, Object> constructed = Map.of();
+
+    private final BitSet underWay = new BitSet();
+
+    /** The slots whose objects were created by application constructors, and are only refilled. */
+    private final BitSet given = new BitSet();
+
+    private final EagerObjects eager = new EagerObjects(stored);
+    private final LoadOrder order = new LoadOrder(this, stored, eager, underWay);
+
+    /** The depth at which fields are read without creating eager objects; -1 for none. */
+    private int withoutEager = -1;
+
+    private int depth;
+
+    /** Whether the current value belongs to a removed field. {@link #lenientSlots} lists such fields' objects. */
+    private boolean lenient;
+
+    /** The slots whose objects are completely restored. */
+    private final BitSet settled = new BitSet();
+
+    /** Whether the decoded state differs from the stored bytes, for example because element types were converted. */
+    private boolean converted;
+
+    /** The object that {@link #fill(Object, long)} restores; null if the root is created from its record. */
+    private @Nullable Object root;
+
+    /** The slots of objects that have their own durable state, but that an earlier version saved in this graph. */
+    private final BitSet owners = new BitSet();
+
+    private final BitSet lenientSlots = new BitSet();
+
+    /** Whether {@link dev.reknit.AfterRecovery} methods are called. */
+    private boolean notifies = true;
+    /** The slots that are preserved as stored bytes, although their class is known. */
+    private final BitSet opaque = new BitSet(0);
+
+    private final UnknownParts unknown;
+
+    public ObjectLoader(StateTypes types) {
+        this.types = types;
+        this.unknown = new UnknownParts(stored, types, this::canResolve);
+    }
+
+    /** See {@link GraphDecoding#record}. */
+    public void record(int type, byte[] bytes) {
+        stored.record(type, bytes);
+        eager.clear();
+    }
+
+    /** See {@link GraphDecoding#read}. */
+    public Object read(long number) {
+        return ApplicationCode.run(() -> {
+            types.admit(stored.classes());
+            Object made = object(number);
+            finish();
+            return made;
+        });
+    }
+
+    /** See {@link GraphDecoding#fill}. */
+    public void fill(Object root, long number) {
+        ApplicationCode.run(() -> {
+            prepare(root);
+            StoredClass type = stored.typeOf(stored.slot(number));
+            Serializer saved = serializer(type);
+            this.root = root;
+            FinalFields.checkRoot(root, type.descriptor, saved instanceof SaveableSerializer ? saved : null);
+            refill(number, root);
+            finish();
+            return root;
+        });
+    }
+
+    /** See {@link GraphDecoding#readFields}. */
+    public Map<String, @Nullable Object> readFields(Object live, long number) {
+        int slot = stored.slot(number);
+        Descriptor type = stored.typeOf(slot).descriptor;
+        Map<Shape.Field, String> names = new IdentityHashMap<>();
+        type.levels()
+                .forEach(level -> level.fields().forEach(each -> names.put(each, level.name() + '.' + each.name())));
+        Map<String, @Nullable Object> values = new HashMap<>();
+        prepare(live);
+        slots.objects[slot] = live;
+        settled.set(slot);
+        notifies = false;
+        Object unused = ApplicationCode.run(() -> {
+            StateReader.Place place = enter(slot, -1);
+            reader.begin(StoredClass.NONE);
+            for (Shape.Field each : type.fields()) {
+                lenient = true; // The class may no longer have this field.
+                values.put(names.get(each), reader.boxed(each.letter()));
+            }
+            lenient = false;
+            reader.goBack(place);
+            finish();
+            return live;
+        });
+        return values;
+    }
+
+    private void prepare(Object durable) {
+        types.admit(stored.classes());
+        for (StoredClass each : stored.classes()) {
+            if (each.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
+                constructed = ConstructorValues.of(durable);
+            }
+        }
+    }
+
+    /** Decodes the arguments of a call. In the bytes, they precede the objects that they refer to. */
+    public @Nullable Object[] arguments(
+            byte[] bytes, int from, int to, StoredClass call, List<Shape.Field> today, Map<Integer, Object> there) {
+        ByteInput in = new ByteInput(bytes, from, to);
+        stored.scan().fields(call.descriptor, in, null);
+        stored.only(bytes, in);
+        there.forEach((number, object) -> slots.objects[slots.of(number)] = object);
+        underWay.clear();
+        given.clear();
+        owners.clear();
+        settled.clear();
+        lenientSlots.clear();
+        opaque.clear();
+        unknown.clear();
+        lenient = false;
+        order.clear();
+        eager.clear();
+        copies.clear();
+        withoutEager = -1;
+        depth = 0;
+        late.clear();
+        libraryTables.clear();
+        reader.reset();
+        return (@Nullable Object[]) ApplicationCode.run(() -> {
+            StateReader.Place place = reader.leave();
+            reader.enter(bytes, from, to, -1);
+            reader.begin(call);
+            @Nullable Object[] arguments = reader.takeAll(today);
+            reader.goBack(place);
+            finish();
+            return arguments;
+        });
+    }
+
+    /** Reads an inline JDK value, which contains no references. */
+    public Object value(ByteInput in) {
+        return ApplicationCode.run(() -> {
+            StateReader.Place place = reader.leave();
+            reader.enter(in.bytes, in.at, in.end, -1);
+            reader.begin(StoredClass.NONE);
+            Object value = Objects.requireNonNull(reader.takeReference());
+            in.at = reader.at;
+            reader.goBack(place);
+            return value;
+        });
+    }
+
+    /** Returns whether application code has not yet seen an object, other than in {@code hashCode} or comparisons. */
+    boolean isNew(int slot) {
+        return underWay.get(slot) && !settled.get(slot) && !owners.get(slot);
+    }
+
+    @Override
+    public StateTypes types() {
+        return types;
+    }
+
+    @Override
+    public Map<ConstructorValues.Name, Object> constructed() {
+        return constructed;
+    }
+
+    private boolean canResolve(ByteInput in) {
+        return ConstructorValues.resolve(
+                        new ConstructorValues.Name(in.text(), in.text(), in.signedInt()), types, constructed)
+                != null;
+    }
+
+    @Override
+    public StoredClass readAs(StoredClass type, ByteInput in) {
+        return lenient && unknown.containsValue(type, in)
+                ? ResolvedClass.of(type).opaque()
+                : type;
+    }
+
+    private StoredClass typeOf(int slot) {
+        return opaque.get(slot) ? ResolvedClass.of(stored.typeOf(slot)).opaque() : stored.typeOf(slot);
+    }
+
+    @Override
+    public void outdated() {
+        converted = true;
+    }
+
+    @Override
+    public boolean isReplaced(long number) {
+        return finals.isReplaced(stored.slot(number));
+    }
+
+    @Override
+    public boolean isInFinalCycle(int slot) {
+        BitSet seen = new BitSet();
+        Deque<Integer> ahead = new ArrayDeque<>(List.of(slot));
+        for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
+            stored.scan().made(stored.typeOf(next), stored.input(next), number -> {
+                int to = stored.slot(number);
+                if (slots.objects[to] == null && !seen.get(to)) {
+                    seen.set(to);
+                    ahead.add(to);
+                }
+            });
+        }
+        return seen.get(slot);
+    }
+
+    @Override
+    public StoredGraph stored() {
+        return stored;
+    }
+
+    @Override
+    public boolean defersContents() {
+        return !late.isNow();
+    }
+
+    DeferredContents late() {
+        return late;
+    }
+
+    /**
+     * Moves the reader to the next unread field of an object, and returns its previous position.
+     *
+     * @param constructing the slot of the object under construction; -1 for none
+     */
+    StateReader.Place enter(int slot, int constructing) {
+        StateReader.Place place = reader.leave();
+        reader.enter(stored.part(slots.parts[slot]), slots.places[slot], slots.ends[slot], constructing);
+        return place;
+    }
+
+    /**
+     * Returns the serializer to read an object with. A library object is read the way it was stored, regardless of how
+     * its class is currently saved.
+     */
+    Serializer formNow(int slot, Object made) {
+        if (made instanceof UnknownObject unknown) {
+            return unknown.serializer;
+        }
+        Serializer today = GeneratedSubclassSerializer.ofThere(made);
+        if (today instanceof FormSerializer
+                || today instanceof FieldsSerializer
+                || Form.of(stored.typeOf(slot).descriptor) != null) {
+            Serializer saved = ResolvedClass.of(stored.typeOf(slot)).serializer(types);
+            return saved.type() == made.getClass() || (slots.objects[slot] == made && !given.get(slot)) ? saved : today;
+        }
+        return today;
+    }
+
+    @Override
+    public boolean lenient(boolean now) {
+        boolean before = lenient;
+        lenient = now;
+        return before;
+    }
+
+    @Override
+    public Serializer serializer(StoredClass type) {
+        Serializer serializer = ResolvedClass.of(type).serializer(types);
+        if (serializer instanceof UnknownSerializer && !lenient) {
+            throw types.unknown(type.descriptor.name());
+        }
+        return serializer;
+    }
+
+    /**
+     * Like {@link #object}, for the value of a field. Within {@link #loadWithoutEager}, returns null instead of
+     * creating an eager object; the field is then assigned later.
+     */
+    @Override
+    public @Nullable Object referred(long number) {
+        return withoutEager == depth && eager.isMadeWith(stored.slot(number)) ? null : object(number);
+    }
+
+    /** Returns the object with a number, and creates it if necessary. Its contents may not be loaded yet. */
+    Object object(long number) {
+        int slot = stored.slot(number);
+        Object made = slots.objects[slot];
+        if (made != null) {
+            if (made instanceof UnknownObject && !lenient) {
+                throw types.unknown(stored.typeOf(slot).descriptor.name());
+            }
+            return made;
+        }
+        if (depth > MAX_DEPTH / 2) {
+            FinalFields.deepestFirst(
+                    stored, slot, each -> slots.objects[each] == null && !underWay.get(each), this::make);
+            made = slots.objects[slot];
+            return made != null ? made : make(slot);
+        }
+        return make(slot);
+    }
+
+    private Object make(int slot) {
+        if (lenient && unknown.contains(slot)) {
+            opaque.set(slot);
+        }
+        StoredClass type = typeOf(slot);
+        if (underWay.get(slot)) {
+            throw new StateReadException("The saved state has an object of the class " + type.descriptor.name()
+                    + " in a reference cycle that cannot be rebuilt: it consists of final fields, components of"
+                    + " records, or elements of Set.of and keys of Map.of. Make one of the fields not final, or"
+                    + " use a HashSet or HashMap.");
+        }
+        underWay.set(slot);
+        if (lenient) {
+            lenientSlots.set(slot);
+        }
+        Serializer serializer = serializer(type);
+        if (serializer instanceof SaveableSerializer saveable
+                && saveable.owns()
+                && types.owners() != StateOwners.NONE) {
+            return owner(slot, type, serializer.type());
+        }
+        StateReader.Place place = enter(slot, slot);
+        depth++;
+        reader.begin(type);
+        Object made = serializer.make(reader);
+        slots.objects[slot] = made;
+        depth--;
+        loadLater(slot, place);
+        return made;
+    }
+
+    /** Leaves an object whose final fields have been read, and queues the loading of the rest. */
+    void loadLater(int slot, StateReader.Place place) {
+        if (!reader.isMapped()) {
+            slots.places[slot] = reader.at;
+        }
+        reader.goBack(place);
+        order.add(slot);
+    }
+
+    /** Resolves an embedded copy of a durable object to the live object, using the key stored in the copy. */
+    private Object owner(int slot, StoredClass type, Class<?> declared) {
+        String name = OwnerSerializer.keyField(declared);
+        Object key = null;
+        StateReader.Place place = enter(slot, -1);
+        for (Shape.Field each : type.fields()) {
+            if (each.name().equals(name)) {
+                key = reader.boxed(each.letter());
+                break;
+            }
+            stored.scan().skip(each.letter(), reader, null);
+        }
+        reader.goBack(place);
+        Object owner = types.owners()
+                .find(
+                        declared,
+                        key == null ? null : key instanceof Enum<?> constant ? constant.name() : key.toString());
+        refill(slots.number(slot), owner);
+        return owner;
+    }
+
+    @Override
+    public void constructing(int slot, Object object) {
+        if (slot >= 0) {
+            slots.objects[slot] = object;
+        }
+    }
+
+    private void finish() {
+        finals.finish();
+        drain();
+        late.fillAll();
+        late.settle(given, collapsed::add);
+        converted |= libraryTables.rehash(collapsed::add);
+        copies.forEach(CopiedComponent::complete);
+        copies.clear();
+        eager.forEachBroken(given, collapsed::add);
+        List<Object> recovered = new ArrayList<>();
+        for (int i = 0; i < slots.count(); i++) {
+            Object made = slots.objects[i];
+            if ((made instanceof Saveable || made instanceof Record) && !owners.get(i) && !settled.get(i)) {
+                settled.set(i);
+                Settling settling = Settling.of(made.getClass());
+                converted |= settling.convert(made, given.get(i));
+                if (notifies && made != root && settling.asks()) {
+                    recovered.add(made);
+                }
+            }
+        }
+        recovered.forEach(Settling::recovered);
+    }
+
+    /** Loads the fields and contents of the objects created so far. */
+    void drain() {
+        order.drain();
+    }
+
+    @Override
+    public void finishPartsOf(int slot) {
+        if (slot >= 0 && eager.has(slot)) {
+            boolean wasLenient = lenient;
+            order.finishPartsOf(slot);
+            lenient = wasLenient;
+        }
+    }
+
+    @Override
+    public boolean foundEager(int slot) {
+        if (slot < 0 || eager.parts(slot).isEmpty()) {
+            return false;
+        }
+        converted = true; // The copies are not in any checkpoint.
+        if (eager.has(slot)) {
+            return false;
+        }
+        eager.add(stored.typeOf(slot));
+        return true;
+    }
+
+    @Override
+    public void copied(List<CopiedComponent> components) {
+        copies.addAll(components);
+    }
+
+    /** Like {@link #load}, but leaves null in the fields that would require an eager object to be created. */
+    void loadWithoutEager(int slot) {
+        withoutEager = depth;
+        load(slot);
+        withoutEager = -1;
+    }
+
+    /** Loads the non-final fields and the contents of an object. */
+    void load(int slot) {
+        StoredClass type = typeOf(slot);
+        Object made = Objects.requireNonNull(slots.objects[slot]);
+        Serializer serializer = formNow(slot, made);
+        StateReader.Place place = enter(slot, -1);
+        reader.begin(type);
+        reader.passFinalFields();
+        lenient = lenientSlots.get(slot);
+        if (given.get(slot)) {
+            serializer.reload(made, reader);
+        } else {
+            serializer.load(made, reader);
+        }
+        if (serializer instanceof FieldsSerializer) {
+            libraryTables.add(made);
+        }
+        lenient = true;
+        reader.keepUnknown(made);
+        lenient = false;
+        reader.passFields();
+        int at = reader.at;
+        reader.goBack(place);
+        if (serializer instanceof EntriesSerializer) {
+            reader.beginMap(slot, at);
+        }
+        if (type.descriptor.contents() != Contents.NONE && serializer.fillsLater()) {
+            fill(slot, -1, at, 0);
+        }
+    }
+
+    /**
+     * Continues to fill an object with its contents.
+     *
+     * @param from the index of the chunk to continue with; -1 for the object's own record
+     * @param at the offset in that chunk
+     * @param count the number of elements that were already added
+     */
+    void fill(int slot, int from, int at, int count) {
+        Object made = Objects.requireNonNull(slots.objects[slot]);
+        Serializer serializer = formNow(slot, made);
+        List<Piece> more = stored.pieces(slot);
+        int index = count;
+        lenient = lenientSlots.get(slot);
+        StateReader.Place place = reader.leave();
+        for (int i = from; i < more.size(); i++) {
+            Piece piece =
+                    i < 0 ? new Piece(DescriptorTable.MORE, slots.parts[slot], at, slots.ends[slot]) : more.get(i);
+            reader.enter(stored.part(piece.part()), i == from ? at : piece.from(), piece.to(), -1);
+            reader.begin(StoredClass.NONE);
+            if (piece.kind() == DescriptorTable.MORE) {
+                index = fill(slot, made, serializer, index);
+            } else if (!reader.mustWaitForChanges(stored.typeOf(slot).descriptor)) {
+                serializer.change(made, reader);
+            }
+            int reached = reader.at;
+            boolean waits = reader.takeWaiting();
+            reader.goBack(place);
+            if (waits) {
+                late.add(slot, i, reached, index);
+                break;
+            }
+        }
+        lenient = false;
+    }
+
+    /**
+     * Like {@link #fill(int, int, int, int)}, but returns false if the application's {@code hashCode} or comparator
+     * throws, because it may depend on objects that are loaded later.
+     */
+    boolean tryToFill(int slot, int from, int at, int count) {
+        StateReader.Place place = reader.leave();
+        int before = depth;
+        try {
+            fill(slot, from, at, count);
+            return true;
+        } catch (RuntimeException thrown) {
+            if (thrown instanceof StateReadException || depth != before) {
+                throw thrown;
+            }
+            reader.goBack(place);
+            lenient = false;
+            return false;
+        }
+    }
+
+    /** Clears an object, and returns the offset at which its stored contents begin. */
+    int empty(int slot) {
+        Object made = Objects.requireNonNull(slots.objects[slot]);
+        formNow(slot, made).clear(made);
+        ByteInput in = stored.input(slot);
+        in.at = slots.starts[slot];
+        stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
+        return in.at;
+    }
+
+    private int fill(int slot, Object made, Serializer serializer, int index) {
+        int before = serializer instanceof FormSerializer ? -1 : keys(made);
+        int reached = serializer.fill(made, reader, index);
+        if (before >= 0 && keys(made) - before < reached - index) {
+            late.collapsed(slot);
+        }
+        return reached;
+    }
+
+    /** Returns the size of a map or set; -1 for other objects. */
+    private static int keys(Object made) {
+        return made instanceof Map<?, ?> map ? map.size() : made instanceof Set<?> set ? set.size() : -1;
+    }
+
+    @Override
+    public Object into(long number, Object empty) {
+        Object there = slots.objects[stored.slot(number)];
+        if (there != null) {
+            return there;
+        }
+        refill(number, empty);
+        return empty;
+    }
+
+    /**
+     * Returns whether the object in a final field receives its saved data. A container's bean receives its data only if
+     * the root holds the bean; the bean then remains part of the state, because the next checkpoint would otherwise
+     * discard that data.
+     */
+    @Override
+    public boolean claim(int holder, @Nullable Object there) {
+        if (there instanceof Saveable && SaveableSerializer.isInjected(there) && slots.objects[holder] == root) {
+            Host.keepAsState(there);
+        }
+        return !SaveableSerializer.isInjected(there);
+    }
+
+    @Override
+    public void refill(long number, @Nullable Object there) {
+        finals.refill(number, there);
+    }
+
+    /** Returns whether an object has its own durable state and takes no saved data. If so, binds the slot to it. */
+    boolean bindsOwner(int slot, Object there) {
+        if (there == root || !SaveableSerializer.isOwner(there)) {
+            return false;
+        }
+        owners.set(slot);
+        if (types.owners().takesOver(there)) {
+            return false;
+        }
+        slots.objects[slot] = there;
+        return true;
+    }
+
+    /** Binds a slot to an object that an application constructor has created. */
+    void bindGiven(int slot, Object there) {
+        slots.objects[slot] = there;
+        given.set(slot);
+        underWay.set(slot);
+    }
+
+    /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
+    public List<String> differing() {
+        return finals.differing;
+    }
+
+    /** Returns whether the objects are exactly as stored, so that the next encoding can build on the stored bytes. */
+    public boolean isAsStored() {
+        return !converted && collapsed.isEmpty() && owners.isEmpty();
+    }
+}

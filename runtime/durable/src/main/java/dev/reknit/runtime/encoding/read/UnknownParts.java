@@ -1,0 +1,163 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownObject;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.EnumSerializer;
+import dev.reknit.runtime.encoding.types.FieldMapping;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Finds the stored objects that cannot be created because they refer, directly or indirectly, to a class or an enum
+ * constant that this version of the application lacks. If such objects are reached through a removed field, they are
+ * kept as {@link UnknownObject}s. Not thread-safe.
+ */
+final class UnknownParts {
+    private final StoredGraph stored;
+    private final StateTypes types;
+    private final Predicate<ByteInput> canResolve;
+    private final BitSet decided = new BitSet(0);
+    private final BitSet unknown = new BitSet(0);
+
+    UnknownParts(StoredGraph stored, StateTypes types, Predicate<ByteInput> canResolve) {
+        this.canResolve = canResolve;
+        this.stored = stored;
+        this.types = types;
+    }
+
+    void clear() {
+        decided.clear();
+        unknown.clear();
+    }
+
+    /** Returns whether the object in a slot cannot be created. */
+    boolean contains(int start) {
+        if (!decided.get(start)) {
+            decide(start);
+        }
+        return unknown.get(start);
+    }
+
+    /** Returns whether an inline value cannot be created. The input is positioned after the value's class number. */
+    boolean containsValue(StoredClass type, ByteInput at) {
+        List<Integer> targets = new ArrayList<>();
+        return isUnknown(type, new ByteInput(at.bytes, at.at, at.end), targets)
+                || targets.stream().anyMatch(this::contains);
+    }
+
+    /**
+     * Visits all objects reachable from a slot, and then propagates the mark of each object that cannot be created to
+     * the objects that refer to it.
+     */
+    private void decide(int start) {
+        Map<Integer, List<Integer>> holders = new HashMap<>();
+        Deque<Integer> found = new ArrayDeque<>();
+        Deque<Integer> ahead = new ArrayDeque<>(List.of(start));
+        decided.set(start);
+        for (Integer slot = ahead.poll(); slot != null; slot = ahead.poll()) {
+            List<Integer> targets = new ArrayList<>();
+            if (isUnknown(slot, targets)) {
+                found.add(slot);
+            }
+            for (int each : targets) {
+                holders.computeIfAbsent(each, any -> new ArrayList<>()).add(slot);
+                if (unknown.get(each)) {
+                    found.add(slot);
+                } else if (!decided.get(each)) {
+                    decided.set(each);
+                    ahead.add(each);
+                }
+            }
+        }
+        for (Integer slot = found.poll(); slot != null; slot = found.poll()) {
+            if (!unknown.get(slot)) {
+                unknown.set(slot);
+                found.addAll(holders.getOrDefault(slot, List.of()));
+            }
+        }
+    }
+
+    private boolean isUnknown(int slot, List<Integer> targets) {
+        Object made = stored.slots().objects[slot];
+        if (made != null) {
+            return made instanceof UnknownObject;
+        }
+        StoredClass type = stored.typeOf(slot);
+        ByteInput in = stored.input(slot);
+        boolean any = isUnknown(type, in, targets);
+        Contents contents = type.descriptor.contents();
+        if (any || (contents != Contents.ELEMENTS && contents != Contents.ENTRIES)) {
+            return any;
+        }
+        while (!in.atEnd() && !any) {
+            any = isUnknownReference(in, targets);
+        }
+        for (StoredGraph.Piece each : stored.pieces(slot)) {
+            for (ByteInput more = stored.input(each); !more.atEnd() && !any; ) {
+                boolean hasValue =
+                        each.kind() == DescriptorTable.CHANGES && more.bool() && contents == Contents.ENTRIES;
+                any = isUnknownReference(more, targets) || (hasValue && isUnknownReference(more, targets));
+            }
+        }
+        return any;
+    }
+
+    /**
+     * Returns whether an object or value cannot be created, by reading its fields. Removed fields are ignored, since
+     * their values are preserved separately.
+     */
+    private boolean isUnknown(StoredClass type, ByteInput in, List<Integer> targets) {
+        Serializer serializer = ResolvedClass.of(type).serializer(types);
+        if (serializer instanceof UnknownSerializer) {
+            return true;
+        }
+        if (serializer instanceof EnumSerializer constants) {
+            int index = in.count();
+            return index < type.descriptor.constants().size()
+                    && constants.find(type.descriptor.constants().get(index)) == null;
+        }
+        if (serializer == ConstructorValues.SERIALIZER) {
+            return !canResolve.test(in);
+        }
+        for (int left = type.descriptor.kind() == Kind.CODEC ? in.countOfWhatIsLeft() : 0; left > 0; left--) {
+            stored.scan().skip('L', in, null);
+        }
+        FieldMapping mapping = ResolvedClass.of(type).mapping();
+        for (int i = 0; i < type.fields().size(); i++) {
+            char letter = type.fields().get(i).letter();
+            if (letter != 'L' || (mapping != null && Arrays.binarySearch(mapping.unknown(), i) >= 0)) {
+                stored.scan().skip(letter, in, null);
+            } else if (isUnknownReference(in, targets)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isUnknownReference(ByteInput in, List<Integer> targets) {
+        if (in.atEnd() || in.bytes[in.at] != Tag.VALUE) {
+            stored.scan().skip('L', in, number -> targets.add(stored.slot(number)));
+            return false;
+        }
+        in.at++;
+        return isUnknown(stored.stored(in.count()), in, targets);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.reknit.runtime.encoding.serializer;
+
+import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The serializer of a class that cannot be saved. It throws an exception with the reason. */
+public final class RefusedSerializer extends Serializer {
+    private static final Map<Class<?>, String> REASONS = Map.of(
+            Thread.class, "which is running code",
+            ThreadGroup.class, "which is running code",
+            java.io.InputStream.class, "which has a position in data that cannot be read twice",
+            java.io.OutputStream.class, "which has a position in data that cannot be written twice",
+            java.io.Reader.class, "which has a position in data that cannot be read twice",
+            java.util.stream.BaseStream.class, "which can be read only once",
+            java.util.Iterator.class, "which has a position that cannot be set",
+            java.nio.channels.Channel.class, "which holds an external resource",
+            java.util.concurrent.Executor.class, "which is running code");
+
+    public final String reason;
+
+    public RefusedSerializer(Class<?> type, String reason) {
+        super(type, List.of(), Descriptor.of(Kind.OBJECT, List.of(new Shape(type.getName(), List.of(), List.of()))));
+        this.reason = reason;
+    }
+
+    public static @Nullable String reason(Class<?> type) {
+        for (Map.Entry<Class<?>, String> each : REASONS.entrySet()) {
+            if (each.getKey().isAssignableFrom(type)) {
+                return each.getValue() + ": mark the field @Ephemeral, and make a new one after recovery";
+            }
+        }
+        return java.net.Socket.class.isAssignableFrom(type) || java.net.ServerSocket.class.isAssignableFrom(type)
+                ? "which holds an external resource: mark the field @Ephemeral"
+                : null;
+    }
+
+    @Override
+    public Serializer of(Object object) {
+        return ConstructorValues.isNamed(object) ? ConstructorValues.SERIALIZER : this;
+    }
+
+    @Override
+    public void put(Object object, StateWriter to) {
+        if (!ConstructorValues.put(object, to)) {
+            throw refusal(to);
+        }
+    }
+
+    @Override
+    public void write(Object object, StateWriter to) {
+        throw refusal(to);
+    }
+
+    private RuntimeException refusal(StateWriter to) {
+        return to.refusal("a " + type().getTypeName() + ", " + reason, type());
+    }
+
+    @Override
+    public Object make(StateReader from) {
+        throw from.unreadable(this);
+    }
+}

@@ -1,0 +1,253 @@
+package dev.reknit.runtime.encoding.stored;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies edits to the encoded body of a collection or array: its fields, followed by its elements. Needs no
+ * application class. Not thread-safe.
+ *
+ * <p>The elements are ranges of blocks in a randomized search tree, so a splice takes expected logarithmic time at any
+ * position. When the pieces take more memory than the body, they are copied into one block again, which is amortized
+ * constant time for each byte of an edit.
+ */
+public final class PieceTable {
+    /** The approximate heap that one splice takes, in bytes. */
+    private static final int SPLICE_BYTES = 160;
+
+    private final Descriptor type;
+    private final Scan scan;
+
+    /** The body before the edits in the tree. */
+    private byte[] body;
+
+    /** The elements of that body; null until they are needed, since most collections are never edited. */
+    private @Nullable ElementBlock block;
+
+    private byte[] fields = {};
+    private @Nullable Piece root;
+    private long editBytes;
+
+    /** Receives each splice before it is applied. */
+    interface Observer {
+        void splice(int index, ByteInput removed, ByteInput added);
+    }
+
+    /** Creates a table. The body is not copied, and primitive elements are overwritten in it. */
+    public PieceTable(byte[] body, Descriptor type, Scan scan) {
+        this.body = body;
+        this.type = type;
+        this.scan = scan;
+    }
+
+    /** Returns the revision to assume for a body if no entry declares its revision. */
+    public static int firstRevision(byte[] body) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(body);
+        return (int) checksum.getValue();
+    }
+
+    /** Returns the length of the body in bytes. */
+    public long length() {
+        return editBytes == 0 ? body.length : fields.length + length(root);
+    }
+
+    /**
+     * Applies an edit. The array is not copied.
+     *
+     * @throws StateReadException if the edit does not match the body; the table is then unusable
+     */
+    public void apply(byte[] edit, @Nullable Observer observer) {
+        ElementBlock all = index();
+        ByteInput in = new ByteInput(edit, 0, edit.length);
+        scan.fields(type, in, null);
+        fields = Arrays.copyOf(edit, in.at);
+        int size = in.count();
+        if (!Arrays.equals(fields, 0, fields.length, body, 0, all.offset(0))) {
+            editBytes++;
+        }
+        while (!in.atEnd()) {
+            splice(in, all, observer);
+        }
+        if (editBytes > 0) {
+            editBytes += edit.length;
+        }
+        if (size != size(root)) {
+            throw in.damaged("an edit of a " + type.name() + " leaves " + size(root) + " elements, not " + size);
+        }
+        if (editBytes > length()) {
+            compact();
+        }
+    }
+
+    private void splice(ByteInput in, ElementBlock all, @Nullable Observer observer) {
+        int index = in.count();
+        int removed = in.count();
+        if (removed > size(root) - index) {
+            throw in.damaged("a splice of " + removed + " elements at index " + index + " of " + size(root));
+        }
+        int from = in.skip(in.count());
+        if (observer != null) {
+            ByteArrayOutputStream old = new ByteArrayOutputStream();
+            copy(root, index, index + removed, old::write);
+            observer.splice(
+                    index, new ByteInput(old.toByteArray(), 0, old.size()), new ByteInput(in.bytes, from, in.at));
+        }
+        if (editBytes == 0 && all.width > 0 && in.at - from == removed * all.width) {
+            System.arraycopy(in.bytes, from, body, all.offset(index), in.at - from);
+            return;
+        }
+        editBytes += SPLICE_BYTES;
+        ElementBlock added = new ElementBlock(new ByteInput(in.bytes, from, in.at), type.contents(), scan);
+        Halves halves = split(root, index);
+        root = join(join(halves.left, piece(added, 0, added.count)), split(halves.right, removed).right);
+    }
+
+    /** Returns the whole body. */
+    public byte[] body() {
+        if (editBytes > 0) {
+            compact();
+        }
+        return body;
+    }
+
+    /** Returns all elements in one block, whose bytes are the whole body. */
+    public ElementBlock flatten() {
+        if (editBytes > 0) {
+            compact();
+        }
+        return index();
+    }
+
+    /** Returns the end offsets of the entries into which the {@linkplain #flatten flat} body is split; at least one. */
+    public List<Integer> cuts() {
+        ElementBlock all = flatten();
+        if (type.name().equals("java.util.BitSet")) {
+            return List.of(all.bytes.length); // A BitSet is read in one piece.
+        }
+        List<Integer> ends = new ArrayList<>();
+        int index = 0;
+        do {
+            index = all.indexAfter(index, RecordOutput.LONG);
+            ends.add(all.offset(index));
+        } while (index < all.count);
+        return ends;
+    }
+
+    private ElementBlock index() {
+        ElementBlock all = block;
+        if (all == null) {
+            ByteInput in = new ByteInput(body, 0, body.length);
+            scan.fields(type, in, null);
+            all = new ElementBlock(in, type.contents(), scan);
+            root = piece(all, 0, all.count);
+            block = all;
+        }
+        return all;
+    }
+
+    private void compact() {
+        ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(length())).put(fields);
+        copy(root, 0, size(root), to::put);
+        body = to.array();
+        block = null;
+        root = null;
+        editBytes = 0;
+    }
+
+    private interface Bytes {
+        void put(byte[] bytes, int from, int length);
+    }
+
+    /** Copies the elements of a tree that are within a range of indexes. */
+    private static void copy(@Nullable Piece tree, int from, int end, Bytes to) {
+        if (tree == null || end <= 0 || from >= tree.size) {
+            return;
+        }
+        copy(tree.left, from, end, to);
+        int before = size(tree.left);
+        int count = tree.end - tree.from;
+        int first = tree.block.offset(tree.from + Math.max(0, Math.min(count, from - before)));
+        int last = tree.block.offset(tree.from + Math.max(0, Math.min(count, end - before)));
+        to.put(tree.block.bytes, first, last - first);
+        copy(tree.right, from - before - count, end - before - count, to);
+    }
+
+    /** A node of the tree: a range of elements in a block, together with the totals of the node's subtree. */
+    private static final class Piece {
+        final ElementBlock block;
+        final int from;
+        final int end;
+        private @Nullable Piece left;
+        private @Nullable Piece right;
+        int pieces;
+        int size;
+        long length;
+
+        Piece(ElementBlock block, int from, int end) {
+            this.block = block;
+            this.from = from;
+            this.end = end;
+        }
+
+        int ownLength() {
+            return block.offset(end) - block.offset(from);
+        }
+
+        Piece between(@Nullable Piece before, @Nullable Piece after) {
+            left = before;
+            right = after;
+            pieces = (before == null ? 0 : before.pieces) + 1 + (after == null ? 0 : after.pieces);
+            size = size(before) + end - from + size(after);
+            length = length(before) + ownLength() + length(after);
+            return this;
+        }
+    }
+
+    private record Halves(@Nullable Piece left, @Nullable Piece right) {}
+
+    private static @Nullable Piece piece(ElementBlock block, int from, int end) {
+        return from == end ? null : new Piece(block, from, end).between(null, null);
+    }
+
+    private static int size(@Nullable Piece tree) {
+        return tree == null ? 0 : tree.size;
+    }
+
+    private static long length(@Nullable Piece tree) {
+        return tree == null ? 0 : tree.length;
+    }
+
+    private static Halves split(@Nullable Piece tree, int index) {
+        if (tree == null || index == 0) {
+            return new Halves(null, tree);
+        }
+        int within = index - size(tree.left);
+        if (within <= 0) {
+            Halves halves = split(tree.left, index);
+            return new Halves(halves.left, tree.between(halves.right, tree.right));
+        }
+        if (within >= tree.end - tree.from) {
+            Halves halves = split(tree.right, within - (tree.end - tree.from));
+            return new Halves(tree.between(tree.left, halves.left), halves.right);
+        }
+        return new Halves(
+                join(tree.left, piece(tree.block, tree.from, tree.from + within)),
+                join(piece(tree.block, tree.from + within, tree.end), tree.right));
+    }
+
+    private static @Nullable Piece join(@Nullable Piece left, @Nullable Piece right) {
+        if (left == null || right == null) {
+            return left == null ? right : left;
+        }
+        return ThreadLocalRandom.current().nextInt(left.pieces + right.pieces) < left.pieces
+                ? left.between(left.left, join(left.right, right))
+                : right.between(join(left, right.left), right.right);
+    }
+}

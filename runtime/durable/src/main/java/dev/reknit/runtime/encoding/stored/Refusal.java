@@ -1,0 +1,25 @@
+package dev.reknit.runtime.encoding.stored;
+
+import org.jspecify.annotations.Nullable;
+
+/** Thrown when a value cannot be saved, before the path to it is known. */
+public final class Refusal extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final @Nullable Class<?> type;
+
+    /**
+     * Creates a refusal.
+     *
+     * @param found the value's description and the reason, worded to follow "which refers to"
+     */
+    public Refusal(String found, @Nullable Class<?> type) {
+        super(found, null, false, false);
+        this.type = type;
+    }
+
+    /** Returns the class of which no object can be saved; null if the refusal is about one object. */
+    public @Nullable Class<?> type() {
+        return type;
+    }
+}

@@ -1,0 +1,424 @@
+package dev.reknit.runtime.encoding.stored;
+
+import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.encoding.StateReadException;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An index of the records of a graph: the position of each object, and the stored classes. It creates no objects. Not
+ * thread-safe.
+ */
+public final class StoredGraph {
+    /** The minimum number of obsolete bytes that justifies a compaction. */
+    private static final long MAX_OUTDATED = 1 << 23;
+
+    private static final int PART = 1 << 18;
+
+    private final List<byte[]> parts = new ArrayList<>();
+    private final List<StoredClass> classes = new ArrayList<>();
+    private final Map<Integer, List<Piece>> pieces = new HashMap<>();
+    private final Map<Integer, EditedCollection> edited = new HashMap<>();
+    private final Map<Integer, EditedFields> editedFields = new HashMap<>();
+
+    /** The slots that have had an {@link EditEntries#STORED_KEYS} entry since their last full record. */
+    private final BitSet byStoredKey = new BitSet();
+
+    /** The slots whose edits are not yet applied to their records. They are applied on the first read. */
+    private final BitSet unresolved = new BitSet();
+
+    private final Slots slots = new Slots();
+    private final Scan scan = new Scan(this::stored);
+    private @Nullable Observer observer;
+    private long size;
+    private boolean hasEdits;
+
+    /** The total length of {@link #parts}, including the bytes of superseded records. */
+    private long held;
+
+    private long outdated;
+
+    /** The leading chunks of a record that was too long to be written in one piece. */
+    private ByteArrayOutputStream beginning = new ByteArrayOutputStream();
+
+    /** A continuation of an object's contents, or a set of changes to them. */
+    public record Piece(int kind, int part, int from, int to) {}
+
+    /** Follows the entries of the records as they are added. */
+    public interface Observer {
+        /** Receives an entry before it is applied. */
+        void entry(int slot, int type, ByteInput in);
+
+        /** Receives a splice of the current entry. */
+        void splice(int index, ByteInput removed, ByteInput added);
+    }
+
+    /**
+     * Adds a record. The array is not copied.
+     *
+     * @param type a record type of {@link RecordSink}
+     * @throws StateReadException if the record is corrupt
+     */
+    public void record(int type, byte[] bytes) {
+        ByteInput in = new ByteInput(bytes, 0, bytes.length);
+        if (type == RecordSink.CLASSES) {
+            describe(in);
+        } else if (type == RecordSink.BEGINNING) {
+            beginning.writeBytes(bytes);
+        } else if (type == RecordSink.OBJECTS) {
+            byte[] whole = whole(bytes);
+            size += whole.length;
+            parts.add(whole);
+            held += whole.length;
+            objects(new ByteInput(whole, 0, whole.length));
+            if (outdated > MAX_OUTDATED && outdated > held / 2) {
+                compact();
+            }
+        } else {
+            throw in.damaged("a record of type " + type);
+        }
+    }
+
+    private byte[] whole(byte[] end) {
+        if (beginning.size() == 0) {
+            return end;
+        }
+        beginning.writeBytes(end);
+        byte[] whole = beginning.toByteArray();
+        beginning = new ByteArrayOutputStream();
+        return whole;
+    }
+
+    private void describe(ByteInput in) {
+        int from = in.count() - DescriptorTable.FIRST;
+        if (from < 0 || from > classes.size()) {
+            throw in.damaged("descriptions of classes from " + from + " on, after " + classes.size());
+        }
+        for (int i = from; !in.atEnd(); i++) {
+            Descriptor descriptor = RecentDescriptors.read(in);
+            if (i == classes.size()) {
+                classes.add(new StoredClass(descriptor));
+            } else if (!classes.get(i).descriptor.equals(descriptor)) {
+                throw in.damaged("another description of class " + (i + DescriptorTable.FIRST));
+            }
+        }
+    }
+
+    private void objects(ByteInput in) {
+        int part = parts.size() - 1;
+        while (!in.atEnd()) {
+            int slot = slots.of(in.number());
+            int type = in.count();
+            int length = in.count();
+            int from = in.skip(length);
+            if (observer != null) {
+                observer.entry(slot, type, new ByteInput(in.bytes, from, from + length));
+            }
+            if (type == DescriptorTable.CHANGES && length > 0 && in.bytes[from] >= EditEntries.EDITS) {
+                edit(slot, part, new ByteInput(in.bytes, from, from + length));
+            } else if (type < DescriptorTable.FIRST) {
+                pieces.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Piece(type, part, from, from + length));
+            } else {
+                stored(type);
+                outdate(slot);
+                if (hasEdits && (slots.classes[slot] != 0 || unresolved.get(slot))) {
+                    edited.remove(slot);
+                    editedFields.remove(slot);
+                    byStoredKey.clear(slot);
+                    unresolved.clear(slot);
+                }
+                slots.record(slot, type, part, from, from + length);
+            }
+        }
+    }
+
+    private void edit(int slot, int part, ByteInput entry) {
+        hasEdits = true;
+        unresolved.set(slot);
+        switch (entry.bytes[entry.at]) {
+            case EditEntries.EDITS, EditEntries.REVISION -> {
+                outdated += entry.left();
+                edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
+                        .read(entry, () -> takeBody(slot, entry), observer == null ? null : observer::splice);
+            }
+            case EditEntries.STORED_KEYS -> {
+                byStoredKey.set(slot);
+                pieces.computeIfAbsent(slot, any -> new ArrayList<>())
+                        .add(new Piece(DescriptorTable.CHANGES, part, entry.at + 1, entry.end));
+            }
+            case EditEntries.FIELDS -> {
+                outdated += entry.left();
+                entry.at++;
+                editedFields.computeIfAbsent(slot, any -> new EditedFields()).read(entry);
+            }
+            default -> throw entry.damaged("changes of kind " + entry.bytes[entry.at] + "; allowed: 0 to 5");
+        }
+    }
+
+    /** Moves the record of a collection, with its further contents, into a piece table. */
+    private PieceTable takeBody(int slot, ByteInput entry) {
+        if (slots.classes[slot] == 0
+                || stored(slots.classes[slot]).descriptor.contents() == Contents.NONE
+                || bodyLength(slot) < 0) {
+            throw entry.damaged("edits of object " + slots.number(slot) + ", but not the collection that they change");
+        }
+        byte[] body = body(slot);
+        outdate(slot);
+        slots.ends[slot] = slots.starts[slot];
+        return new PieceTable(body, stored(slots.classes[slot]).descriptor, scan);
+    }
+
+    /**
+     * Returns the length of a scanned object's record, including its contents; -1 if key-by-key changes follow the
+     * record.
+     */
+    public long bodyLength(int slot) {
+        long length = slots.ends[slot] - slots.starts[slot];
+        List<Piece> more = pieces.isEmpty() ? null : pieces.get(slot);
+        for (int i = 0; more != null && i < more.size(); i++) {
+            if (more.get(i).kind == DescriptorTable.CHANGES) {
+                return -1;
+            }
+            length += more.get(i).to - more.get(i).from;
+        }
+        return byStoredKey.get(slot) ? -1 : length;
+    }
+
+    /** Returns a copy of an object's record with its contents. */
+    public byte[] body(int slot) {
+        ByteBuffer body = ByteBuffer.allocate(Math.toIntExact(bodyLength(slot)));
+        body.put(parts.get(slots.parts[slot]), slots.starts[slot], slots.ends[slot] - slots.starts[slot]);
+        pieces.getOrDefault(slot, List.of())
+                .forEach(each -> body.put(parts.get(each.part), each.from, each.to - each.from));
+        return body.array();
+    }
+
+    /**
+     * Applies the pending edits of an object, so that it reads as if it had been written in full. Changes by key may
+     * still follow those edits.
+     */
+    private void resolve(int slot) {
+        if (!unresolved.get(slot)) {
+            return;
+        }
+        EditedCollection collection = edited.get(slot);
+        PieceTable contents = collection == null ? null : collection.take();
+        unresolved.clear(slot);
+        if (contents != null) {
+            int part = addPart(contents.body());
+            List<Integer> ends = contents.cuts();
+            slots.record(slot, slots.classes[slot], part, 0, ends.get(0));
+            for (int i = 1; i < ends.size(); i++) {
+                pieces.computeIfAbsent(slot, any -> new ArrayList<>())
+                        .add(i - 1, new Piece(DescriptorTable.MORE, part, ends.get(i - 1), ends.get(i)));
+            }
+        }
+        EditedFields fields = editedFields.remove(slot);
+        if (fields != null) {
+            Descriptor type = typeOf(slot).descriptor;
+            replace(slot, List.of(fields.applyTo(input(slot), type, scan)));
+        } else if (byStoredKey.get(slot)) {
+            foldKeys(slot);
+        }
+    }
+
+    private void foldKeys(int slot) {
+        Contents contents = typeOf(slot).descriptor.contents();
+        if (contents != Contents.ELEMENTS && contents != Contents.ENTRIES) {
+            throw damaged("changes by key of a " + typeOf(slot).descriptor.name());
+        }
+        List<byte[]> chunks = new ArrayList<>();
+        ByteOutput to = new ByteOutput();
+        Runnable cut = () -> {
+            chunks.add(Arrays.copyOf(to.bytes(), to.length()));
+            to.cutTo(0);
+        };
+        to.cutAt(RecordOutput.LONG, cut);
+        new KeyFold(this).write(slot, to);
+        cut.run();
+        edited.remove(slot);
+        replace(slot, chunks);
+    }
+
+    private void replace(int slot, List<byte[]> chunks) {
+        outdate(slot);
+        slots.record(slot, slots.classes[slot], addPart(chunks.get(0)), 0, chunks.get(0).length);
+        for (byte[] each : chunks.subList(1, chunks.size())) {
+            pieces.computeIfAbsent(slot, any -> new ArrayList<>())
+                    .add(new Piece(DescriptorTable.MORE, addPart(each), 0, each.length));
+        }
+    }
+
+    private int addPart(byte[] bytes) {
+        parts.add(bytes);
+        held += bytes.length;
+        return parts.size() - 1;
+    }
+
+    /** Passes each entry to an observer before it is applied. Null removes the observer. */
+    public void observe(@Nullable Observer changes) {
+        observer = changes;
+    }
+
+    public boolean hasEdits() {
+        return hasEdits;
+    }
+
+    /** Returns the revision of a collection, as set by its edit entries; null if it has no edit entries. */
+    public @Nullable Integer revision(int slot) {
+        EditedCollection collection = edited.isEmpty() ? null : edited.get(slot);
+        return collection == null ? null : collection.revision();
+    }
+
+    private void outdate(int slot) {
+        if (slots.classes[slot] != 0) {
+            outdated += slots.ends[slot] - slots.starts[slot];
+        }
+        List<Piece> more = pieces.isEmpty() ? null : pieces.remove(slot);
+        if (more != null) {
+            for (Piece each : more) {
+                outdated += each.to - each.from;
+            }
+        }
+    }
+
+    /** Drops the superseded records. A journal may contain thousands of versions of one long list. */
+    private void compact() {
+        List<byte[]> before = List.copyOf(parts);
+        parts.clear();
+        Packer packer = new Packer(before);
+        for (int slot = 0; slot < slots.count(); slot++) {
+            int type = slots.classes[slot];
+            if (type != 0) {
+                Piece now = packer.copy(new Piece(type, slots.parts[slot], slots.starts[slot], slots.ends[slot]));
+                slots.record(slot, type, now.part, now.from, now.to);
+            }
+        }
+        pieces.values().forEach(each -> each.replaceAll(packer::copy));
+        held = parts.stream().mapToLong(each -> each.length).sum();
+        outdated = 0;
+    }
+
+    /** Copies pieces from the old arrays into new ones, without gaps. */
+    private final class Packer {
+        private final List<byte[]> from;
+        private byte[] last = new byte[0];
+        private int filled;
+
+        Packer(List<byte[]> from) {
+            this.from = from;
+        }
+
+        Piece copy(Piece piece) {
+            int length = piece.to - piece.from;
+            if (parts.isEmpty() || length > last.length - filled) {
+                last = new byte[Math.max(PART, length)];
+                filled = 0;
+                parts.add(last);
+            }
+            System.arraycopy(from.get(piece.part), piece.from, last, filled, length);
+            filled += length;
+            return new Piece(piece.kind, parts.size() - 1, filled - length, filled);
+        }
+    }
+
+    /** Replaces all objects with those in the given bytes. The classes are kept. */
+    public void only(byte[] bytes, ByteInput objects) {
+        parts.clear();
+        parts.add(bytes);
+        if (slots.count() > 0) {
+            slots.clear();
+            pieces.clear();
+            edited.clear();
+            editedFields.clear();
+            byStoredKey.clear();
+            unresolved.clear();
+        }
+        size = bytes.length;
+        objects(objects);
+    }
+
+    public List<StoredClass> classes() {
+        return classes;
+    }
+
+    public StoredClass stored(int number) {
+        int index = number - DescriptorTable.FIRST;
+        if (index < 0 || index >= classes.size()) {
+            throw damaged("class " + number + ", which is not described");
+        }
+        return classes.get(index);
+    }
+
+    private static StateReadException damaged(String found) {
+        return new ByteInput(new byte[0], 0, 0).damaged(found);
+    }
+
+    /** Returns the slot of a referenced object, which must exist. */
+    public int slot(long number) {
+        int slot = slots.find(number);
+        if (slot < 0) {
+            throw damaged("a reference to object " + number + ", which is not there");
+        }
+        resolve(slot);
+        return slot;
+    }
+
+    public StoredClass typeOf(int slot) {
+        resolve(slot);
+        if (slots.classes[slot] == 0) {
+            throw damaged("changes of object " + slots.number(slot) + ", but not the object");
+        }
+        return stored(slots.classes[slot]);
+    }
+
+    public Slots slots() {
+        return slots;
+    }
+
+    public byte[] part(int index) {
+        return parts.get(index);
+    }
+
+    /** Returns an input over the newest record of an object, at the next unread field. */
+    public ByteInput input(int slot) {
+        resolve(slot);
+        return new ByteInput(parts.get(slots.parts[slot]), slots.places[slot], slots.ends[slot]);
+    }
+
+    public ByteInput input(Piece piece) {
+        return new ByteInput(parts.get(piece.part), piece.from, piece.to);
+    }
+
+    /** Returns the continuations and changes that follow an object's newest record, in order. */
+    public List<Piece> pieces(int slot) {
+        resolve(slot);
+        return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
+    }
+
+    public boolean hasChangesByKey(int slot) {
+        List<Piece> more = pieces(slot);
+        return !more.isEmpty() && more.stream().anyMatch(each -> each.kind() == DescriptorTable.CHANGES);
+    }
+
+    public Scan scan() {
+        return scan;
+    }
+
+    /** Returns the number of bytes held in memory. */
+    public long held() {
+        return held;
+    }
+
+    /** Returns the total length of the object records. */
+    public int size() {
+        return (int) Math.min(Integer.MAX_VALUE - 16, size);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.Primitives;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import java.lang.reflect.Array;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The serializer of an array: its length, then its elements. */
+public final class ArraySerializer extends Serializer {
+    private static final int PIECE = 1 << 14;
+
+    private final Class<?> component;
+
+    private ArraySerializer(Class<?> type, Shape shape, Contents contents) {
+        super(type, List.of(shape), new Descriptor(Kind.BUILT_IN, List.of(shape), contents, 0, List.of()));
+        component = type.getComponentType();
+    }
+
+    static Serializer of(Class<?> type) {
+        return new ArraySerializer(type, Shape.parse(name(type) + "\n=length I"), contents(type.getComponentType()));
+    }
+
+    /** Returns the stored name of an array class: the stored name of its component type, with brackets. */
+    private static String name(Class<?> type) {
+        return type.isPrimitive()
+                ? type.getName()
+                : type.isArray() ? name(type.getComponentType()) + "[]" : nameInStore(type);
+    }
+
+    private static String nameInStore(Class<?> type) {
+        return Modifiers.isOpen(type)
+                ? type.getName()
+                : Serializers.of(type).descriptor().name();
+    }
+
+    /** Identifies the types that have no serializer of their own. */
+    private static final class Modifiers {
+        static boolean isOpen(Class<?> type) {
+            return type.isInterface() || type == Object.class;
+        }
+    }
+
+    private static Contents contents(Class<?> component) {
+        for (Contents each : Contents.ALL) {
+            if (each.size > 0 && Serializers.primitive(each.letter) == component) {
+                return each;
+            }
+        }
+        return Contents.ELEMENTS;
+    }
+
+    @Override
+    public void write(Object array, StateWriter to) {
+        int length = Array.getLength(array);
+        to.putInt(length);
+        if (array instanceof @Nullable Object[] elements) {
+            for (Object each : elements) {
+                to.between();
+                to.putReference(each);
+            }
+            return;
+        }
+        int size = descriptor().contents().size;
+        for (int from = 0; from < length; from += PIECE) {
+            to.between();
+            int count = Math.min(PIECE, length - from);
+            Primitives.copyOut(array, from, count, to.room(count * size), to);
+        }
+    }
+
+    @Override
+    public Object make(StateReader from) {
+        return Array.newInstance(component, from.takeLength());
+    }
+
+    @Override
+    public void refill(Object there, StateReader from) {
+        int length = from.takeLength();
+        if (length != Array.getLength(there)) {
+            throw new StateReadException("A final field refers to an array of " + Array.getLength(there)
+                    + " elements, and the saved state has one of " + length
+                    + " for it. Create it with that length in the constructor, or make the field not final.");
+        }
+    }
+
+    @Override
+    public int fill(Object made, StateReader from, int index) {
+        int length = Array.getLength(made);
+        int count = index;
+        if (made instanceof @Nullable Object[] elements) {
+            while (!from.atEnd()) {
+                if (count >= length) {
+                    throw from.damaged("more elements than the array is long");
+                }
+                Object element = from.takeReference();
+                if (element != null && !component.isInstance(element)) {
+                    throw from.damaged("an element of " + element.getClass() + " in an array of " + component);
+                }
+                elements[count++] = element;
+            }
+            return count;
+        }
+        return Primitives.copyIn(from, made, index, descriptor().contents().size);
+    }
+}

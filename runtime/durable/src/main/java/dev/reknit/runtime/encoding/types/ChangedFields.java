@@ -1,0 +1,115 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.serializer.UnknownFields;
+import dev.reknit.runtime.encoding.stored.Scan;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the fields of one object whose class has changed since it was written. Not thread-safe. */
+public final class ChangedFields {
+    private final StoredClass type;
+    private final FieldMapping mapping;
+
+    /** The offsets at which the stored fields begin, followed by the offset at which the last field ends. */
+    private final int[] places;
+
+    private int next;
+
+    /** Locates the stored fields, and leaves the input at the first one. */
+    public ChangedFields(StoredClass type, FieldMapping mapping, StateReader in, Scan scan) {
+        this.type = type;
+        this.mapping = mapping;
+        int from = in.at;
+        places = new int[type.fields().size() + 1];
+        for (int i = 0; i < places.length - 1; i++) {
+            places[i] = in.at;
+            scan.skip(type.fields().get(i).letter(), in, null);
+        }
+        places[places.length - 1] = in.at;
+        in.at = from;
+    }
+
+    /** Returns the value for the next current field, converted to its type; null if none was stored. */
+    public @Nullable Object take(StateReader in) {
+        if (next >= mapping.sources().length) {
+            throw in.damaged("more fields asked for than there are");
+        }
+        Shape.Field today = mapping.today().get(next);
+        if (!goToNext(in)) {
+            return null;
+        }
+        Shape.Field then = mapping.stored().get(mapping.sources()[next - 1]);
+        Object value = in.boxed(then.letter());
+        if (value == null && today.letter() != 'L') {
+            throw new StateReadException("The saved state has null for the field " + type.descriptor.name() + '.'
+                    + today.name() + ", which is of type " + today.type() + " now. Give it the type it had: "
+                    + then.type() + '.');
+        }
+        return Conversion.to(Conversion.letter(today.type()), value, today);
+    }
+
+    public Number takeNumber(StateReader in) {
+        return take(in) instanceof Number number ? number : 0;
+    }
+
+    /** Positions the input at the stored value of the next current field. Returns false if none was stored. */
+    public boolean goToNext(StateReader in) {
+        int source = mapping.sources()[next++];
+        if (source < 0) {
+            return false;
+        }
+        in.at = places[source];
+        return true;
+    }
+
+    /** Returns the positions of the current non-final fields that were not stored. */
+    public int[] added() {
+        return mapping.added();
+    }
+
+    public int[] addedFinals() {
+        return IntStream.range(0, mapping.finals())
+                .filter(each -> mapping.sources()[each] < 0)
+                .toArray();
+    }
+
+    /** Skips to the non-final fields. */
+    public void passFinalFields() {
+        next = mapping.finals();
+    }
+
+    /** Retains the stored fields that match no current field. */
+    public void keepUnknown(Object owner, StateReader in) {
+        if (mapping.unknown().length == 0) {
+            return;
+        }
+        List<UnknownFields.Kept> fields = new ArrayList<>();
+        @Nullable Object[] values = new @Nullable Object[mapping.unknown().length];
+        for (int i = 0; i < values.length; i++) {
+            Shape.Field field = mapping.stored().get(mapping.unknown()[i]);
+            in.at = places[mapping.unknown()[i]];
+            values[i] = in.boxed(field.letter());
+            fields.add(new UnknownFields.Kept(levelOf(field), field));
+        }
+        UnknownFields.keep(owner, List.copyOf(fields), values);
+    }
+
+    private String levelOf(Shape.Field field) {
+        return type.descriptor.levels().stream()
+                .filter(level -> level.fields().stream().anyMatch(each -> each == field))
+                .findFirst()
+                .orElseThrow()
+                .name();
+    }
+
+    /** Returns the offset at which the stored fields end. */
+    public int end() {
+        return places[places.length - 1];
+    }
+}

@@ -1,0 +1,157 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.state.CapturableTypes;
+import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves a library object field by field, in the same format as a woven one. It serves classes that define no serialized
+ * form, and reads the objects that an earlier agent has woven.
+ *
+ * <p>A {@link Serializable} class declares by {@code transient} that a field may be dropped. In any other library class
+ * the modifier proves nothing, so the field is saved.
+ */
+public final class FieldsSerializer extends Serializer {
+    /** The saved fields, in the order of the descriptor. */
+    private final List<Field> fields;
+
+    private final int finals;
+    private volatile @Nullable Boolean constants;
+
+    FieldsSerializer(Class<?> type) {
+        this(type, levels(type).stream().map(each -> shape(each, type)).toList());
+    }
+
+    private FieldsSerializer(Class<?> type, List<Shape> shapes) {
+        super(
+                type,
+                shapes,
+                Descriptor.of(Kind.OBJECT, shapes.stream().map(Shape::bare).toList()));
+        this.fields = levels(type).stream()
+                .flatMap(each -> saved(each, type))
+                .sorted(Comparator.comparing(each -> !Modifier.isFinal(each.getModifiers())))
+                .toList();
+        this.finals = descriptor().finals();
+    }
+
+    /** Returns a class and its superclasses outside the JDK, the highest first. */
+    public static List<Class<?>> levels(Class<?> type) {
+        List<Class<?>> levels = new ArrayList<>();
+        for (Class<?> each = type; each != null && !StateTypes.isPlatform(each); each = each.getSuperclass()) {
+            levels.add(0, each);
+        }
+        return levels;
+    }
+
+    private static Stream<Field> saved(Class<?> level, Class<?> type) {
+        boolean withTransient = CapturableTypes.isLibrary(level) && !Serializable.class.isAssignableFrom(type);
+        return Instances.fieldsOf(level).stream().filter(each -> withTransient || Settling.isSaved(each));
+    }
+
+    private static Shape shape(Class<?> level, Class<?> type) {
+        return new Shape(
+                level.getName(),
+                EnumSerializer.formerNames(level),
+                saved(level, type)
+                        .map(each -> new Shape.Field(
+                                each.getName(),
+                                each.getType().descriptorString(),
+                                Modifier.isFinal(each.getModifiers()),
+                                EnumSerializer.formerNames(each)))
+                        .toList());
+    }
+
+    /** Rejects a stored object if the library has both dropped and added fields, since it may have renamed one. */
+    void checkReadable(Descriptor then) {
+        FieldMapping mapping =
+                then.kind() == Kind.OBJECT ? FieldMapping.between(then, type().getName(), shapes()) : null;
+        if (mapping != null
+                && !mapping.lost().isEmpty()
+                && IntStream.of(mapping.sources()).anyMatch(each -> each < 0)
+                && CapturableTypes.isLibrary(type())) {
+            throw new StateReadException(
+                    "The saved state has a " + type().getName() + " with the fields " + mapping.lost()
+                            + ", which this version of the library has replaced. Start the former version, and move the values to a type of your own.");
+        }
+    }
+
+    @Override
+    public Field field(int place) {
+        return fields.get(place);
+    }
+
+    @Override
+    public void put(Object object, StateWriter to) {
+        Boolean any = constants;
+        if (any == null) {
+            any = finals == fields.size() && ConstantSerializer.hasAny(type());
+            constants = any;
+        }
+        Serializer constant = any ? ConstantSerializer.ofConstant(object) : null;
+        if (constant != null) {
+            constant.put(object, to);
+        } else {
+            super.put(object, to);
+        }
+    }
+
+    @Override
+    public void write(Object object, StateWriter to) {
+        for (int i = 0; i < fields.size(); i++) {
+            UnknownSerializer.put(descriptor().fields().get(i).letter(), Instances.get(fields.get(i), object), to);
+        }
+    }
+
+    @Override
+    public Object make(StateReader from) {
+        Object made = Instances.blank(type());
+        from.constructing(made);
+        take(made, 0, finals, from);
+        return made;
+    }
+
+    @Override
+    public void load(Object made, StateReader from) {
+        take(made, finals, fields.size(), from);
+    }
+
+    @Override
+    public void reload(Object there, StateReader from) {
+        SaveableSerializer.keepAdded(this, there, from);
+    }
+
+    private void take(Object object, int first, int end, StateReader from) {
+        @Nullable Object[] values = from.takeAll(descriptor().fields().subList(first, end));
+        for (int i = first; i < end; i++) {
+            Instances.set(fields.get(i), object, values[i - first]);
+        }
+    }
+
+    @Override
+    public void refill(Object there, StateReader from) {
+        for (int i = 0; i < finals; i++) {
+            if (fields.get(i).getType().isPrimitive()) {
+                @Nullable Object[] unused = from.takeAll(descriptor().fields().subList(i, i + 1));
+            } else {
+                from.refill(Instances.get(fields.get(i), there));
+            }
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.StateTypes;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InvalidClassException;
+import java.io.InvalidObjectException;
+import java.io.Serializable;
+import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Creates a library object from the output of a {@link FormWriter}. It instantiates allowed classes only. */
+final class FormReader {
+    private final Class<?> host;
+    private final StateTypes types;
+    private final DataInputStream in;
+    private final Iterator<@Nullable Object> references;
+    private final List<@Nullable Object> embedded = new ArrayList<>();
+
+    /** Creates a reader over the bytes and the references of a form. */
+    FormReader(Class<?> host, StateTypes types, String bytes, Iterator<@Nullable Object> references) {
+        this.host = host;
+        this.types = types;
+        this.in = new DataInputStream(new ByteArrayInputStream(bytes.getBytes(StandardCharsets.ISO_8859_1)));
+        this.references = references;
+    }
+
+    /**
+     * Reads and returns the object.
+     *
+     * @param target the object to reset and read the form into, unless the form is a proxy; null to create a new object
+     */
+    @Nullable
+    Object read(@Nullable Object target) throws IOException, ClassNotFoundException {
+        int tag = in.readUnsignedByte();
+        return tag == FormWriter.OBJECT ? object(target) : value(tag);
+    }
+
+    private @Nullable Object value() throws IOException, ClassNotFoundException {
+        return value(in.readUnsignedByte());
+    }
+
+    private @Nullable Object value(int tag) throws IOException, ClassNotFoundException {
+        return switch (tag) {
+            case FormWriter.REFERENCE -> references.next();
+            case FormWriter.OBJECT -> object(null);
+            case FormWriter.ARRAY -> array(type());
+            case FormWriter.CLASS -> type();
+            case FormWriter.EARLIER -> embedded.get(in.readInt());
+            case FormWriter.LIST -> values();
+            case FormWriter.SET -> new LinkedHashSet<>(values());
+            case FormWriter.MAP -> map(values());
+            default -> throw new InvalidObjectException("tag " + tag);
+        };
+    }
+
+    private static Map<@Nullable Object, @Nullable Object> map(List<@Nullable Object> entries) {
+        Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
+        for (int i = 0; i < entries.size(); i += 2) {
+            map.put(entries.get(i), entries.get(i + 1));
+        }
+        return map;
+    }
+
+    private Object array(Class<?> type) throws IOException, ClassNotFoundException {
+        int length = length();
+        Object array = Array.newInstance(type.getComponentType(), length);
+        embedded.add(array);
+        if (array instanceof byte[] raw) {
+            in.readFully(raw);
+        } else {
+            for (int i = 0; i < length; i++) {
+                Array.set(array, i, value());
+            }
+        }
+        return array;
+    }
+
+    private @Nullable Object object(@Nullable Object target) throws IOException, ClassNotFoundException {
+        Class<?> type = type();
+        boolean isReadable = Serializable.class.isAssignableFrom(type)
+                && !StateTypes.isPlatform(type)
+                && LibraryTypes.refusal(type) == null;
+        Constructor<?> constructor = isReadable ? SerialClass.of(type).constructor() : null;
+        if (constructor == null) {
+            throw new InvalidClassException(type.getName(), "cannot be deserialized");
+        }
+        Object object = Instances.create(constructor);
+        if (target != null && target.getClass() == type && !SerialClass.of(type).isReplaced()) {
+            Instances.copy(object, target);
+            object = target;
+        }
+        int handle = embedded.size();
+        embedded.add(object);
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            level(object);
+        }
+        Method readResolve = SerialClass.of(type).readResolve();
+        embedded.set(handle, readResolve == null ? object : SerialClass.call(readResolve, object));
+        return embedded.get(handle);
+    }
+
+    private void level(Object object) throws IOException, ClassNotFoundException {
+        String stored = in.readUTF();
+        String name = stored.isEmpty() ? object.getClass().getName() : stored;
+        Map<String, @Nullable Object> fields = new HashMap<>();
+        for (int left = in.readUnsignedShort(); left > 0; left--) {
+            fields.put(in.readUTF(), value());
+        }
+        FormInput.Recording recording = new FormInput.Recording(fields, in.readNBytes(length()), values());
+        for (SerialClass.Level each : SerialClass.of(object.getClass()).levels()) {
+            if (each.name().equals(name)) {
+                FormInput.play(object, each, recording);
+                return;
+            }
+        }
+        if (!fields.isEmpty()
+                || recording.data().length > 0
+                || !recording.objects().isEmpty()) {
+            throw new InvalidClassException(object.getClass().getName(), "no longer extends " + name);
+        }
+    }
+
+    private List<@Nullable Object> values() throws IOException, ClassNotFoundException {
+        List<@Nullable Object> values = new ArrayList<>();
+        for (int left = length(); left > 0; left--) {
+            values.add(value());
+        }
+        return values;
+    }
+
+    /**
+     * Reads and validates a length. Each element takes at least one byte, which bounds the memory that damaged data can
+     * allocate.
+     */
+    private int length() throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > in.available()) {
+            throw new InvalidObjectException("length " + length);
+        }
+        return length;
+    }
+
+    private Class<?> type() throws IOException, ClassNotFoundException {
+        String name = in.readUTF();
+        Class<?> type = name.isEmpty() ? host : types.load(name, host);
+        if (!types.isAllowedInForm(type, host)) {
+            throw new InvalidClassException(name, "is not among the allowed classes");
+        }
+        return type;
+    }
+}

@@ -1,0 +1,132 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Shape;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves a library object through the serialized form that its class defines. Libraries keep that form stable across
+ * versions, and rebuild their hash tables from it. The contents of the record are the output of a {@link FormWriter}.
+ */
+public final class FormSerializer extends Serializer {
+    private final Form form;
+
+    FormSerializer(Class<?> type, Form form) {
+        this(type, new Shape(type.getName(), List.of(), List.of()), form);
+    }
+
+    private FormSerializer(Class<?> type, Shape shape, Form form) {
+        super(type, List.of(shape), form.describe(shape));
+        this.form = form;
+    }
+
+    @Override
+    public Serializer of(Object object) {
+        return this;
+    }
+
+    @Override
+    public void write(Object object, StateWriter to) {
+        List<@Nullable Object> contents;
+        try {
+            contents = FormWriter.write(object, to.types());
+        } catch (IOException | RuntimeException failure) {
+            throw to.refusal("a " + type().getName() + ", whose serialized form cannot be saved (" + failure
+                    + "): copy its contents into a supported type, or mark the field @Ephemeral");
+        }
+        contents.forEach(to::putReference);
+    }
+
+    /**
+     * Returns the values that {@link #write} writes for an object, or an empty list if the object is not saved through
+     * a serialized form.
+     */
+    public static List<@Nullable Object> contents(Object object) {
+        try {
+            return Serializers.of(object.getClass()) instanceof FormSerializer
+                    ? FormWriter.write(object, null)
+                    : List.of();
+        } catch (IOException failure) {
+            throw new StateReadException(
+                    "The serialized form of a " + object.getClass().getName() + " cannot be written: " + failure,
+                    failure);
+        }
+    }
+
+    /**
+     * Reads the object. Returns a blank instance instead if its contents must be read later or refer back to it;
+     * {@link #fill} then completes the instance.
+     */
+    @Override
+    public Object make(StateReader from) {
+        if (from.refersToObjects() && (form == Form.IN_PLACE || from.isInFinalCycle())) {
+            return Instances.blank(type());
+        }
+        List<Object> contents = ImmutableCollectionSerializers.takeAll(from);
+        from.finishParts();
+        return read(contents, null, from);
+    }
+
+    @Override
+    public int fill(Object made, StateReader from, int index) {
+        if (from.atEnd() || from.mustWaitForAll()) {
+            return index;
+        }
+        Object read = read(ImmutableCollectionSerializers.takeAll(from), made, from);
+        if (read.getClass() != made.getClass()) {
+            throw new StateReadException("The saved " + type().getName() + " is read as a "
+                    + read.getClass().getName()
+                    + ", so it cannot be filled in place. Make the field that holds it not final.");
+        }
+        if (read != made) {
+            Instances.copy(read, made);
+        }
+        return index;
+    }
+
+    private Object read(List<Object> contents, @Nullable Object target, StateReader from) {
+        if (contents.isEmpty() || !(contents.get(0) instanceof String bytes)) {
+            throw from.damaged("a " + type().getName() + " without its serialized form");
+        }
+        try {
+            Object read = Objects.requireNonNull(
+                    new FormReader(type(), from.types(), bytes, contents.listIterator(1)).read(target));
+            if (hasCopied(read, contents)) {
+                from.outdated();
+            }
+            return read;
+        } catch (IOException | ClassNotFoundException failure) {
+            throw new StateReadException(
+                    "The saved " + type().getName() + " cannot be read: " + failure
+                            + ". Use the version of the library that wrote it.",
+                    failure);
+        }
+    }
+
+    /**
+     * Returns whether deserialization has replaced a saved array or collection with a copy. Such a copy is not in any
+     * checkpoint.
+     */
+    private static boolean hasCopied(Object read, List<Object> contents) {
+        Set<Object> saved = Collections.newSetFromMap(new IdentityHashMap<>(0));
+        contents.stream().filter(FormSerializer::mayBeCopied).forEach(saved::add);
+        return !saved.isEmpty()
+                && !contents(read).stream().filter(FormSerializer::mayBeCopied).allMatch(saved::contains);
+    }
+
+    private static boolean mayBeCopied(@Nullable Object object) {
+        return !Serializers.isInline(object) && !(object instanceof Saveable) && !(object instanceof Record);
+    }
+}

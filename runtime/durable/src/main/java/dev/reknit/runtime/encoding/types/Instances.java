@@ -1,0 +1,106 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.StateReadException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and overwrites library objects without running their constructors. */
+public final class Instances {
+    private static final ClassValue<Constructor<?>> BLANK = new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> type) {
+            try {
+                return allocator(type, Object.class.getConstructor());
+            } catch (NoSuchMethodException impossible) {
+                throw new AssertionError(impossible);
+            }
+        }
+    };
+
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return FieldsSerializer.levels(type).stream()
+                    .flatMap(each -> fieldsOf(each).stream())
+                    .toList();
+        }
+    };
+
+    private Instances() {}
+
+    /**
+     * Returns a constructor that allocates an object of a class, and runs only the given constructor of a superclass.
+     */
+    static Constructor<?> allocator(Class<?> type, Constructor<?> inherited) {
+        try {
+            // Use reflection, because the compiler's warning about this class cannot be suppressed.
+            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+            return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                    .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, inherited);
+        } catch (ReflectiveOperationException missing) {
+            throw new StateReadException(
+                    "A " + type.getName() + " cannot be created. Add the module jdk.unsupported to the JVM.", missing);
+        }
+    }
+
+    /** Returns an object whose fields are all null, 0 or false. */
+    static Object blank(Class<?> type) {
+        return create(BLANK.get(type));
+    }
+
+    static Object create(Constructor<?> constructor) {
+        try {
+            return constructor.newInstance();
+        } catch (ReflectiveOperationException failure) {
+            throw new StateReadException(
+                    "A " + constructor.getDeclaringClass().getName() + " cannot be created: " + failure, failure);
+        }
+    }
+
+    /** Returns the accessible instance fields that one class declares, without those of the weaver. */
+    public static List<Field> fieldsOf(Class<?> level) {
+        OpenPackages.share(level);
+        List<Field> fields = Stream.of(level.getDeclaredFields())
+                .filter(each -> !Modifier.isStatic(each.getModifiers())
+                        && !each.getName().startsWith("reknit$"))
+                .toList();
+        fields.forEach(each -> each.setAccessible(true));
+        return fields;
+    }
+
+    /**
+     * Copies all fields of an object to another of the same class. References to the source become references to the
+     * target.
+     */
+    static void copy(Object source, Object target) {
+        for (Field each : FIELDS.get(target.getClass())) {
+            Object value = get(each, source);
+            set(each, target, value == source ? target : value);
+        }
+    }
+
+    public static @Nullable Object get(Field field, Object holder) {
+        try {
+            return field.get(holder);
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** Sets an accessible field, even if it is final. */
+    public static void set(Field field, Object holder, @Nullable Object value) {
+        try {
+            field.set(holder, value);
+        } catch (IllegalAccessException denied) {
+            throw new StateReadException(
+                    "The field " + field + " cannot be set: " + denied.getMessage()
+                            + ". Allow Reknit to change final fields, or make it not final.",
+                    denied);
+        }
+    }
+}

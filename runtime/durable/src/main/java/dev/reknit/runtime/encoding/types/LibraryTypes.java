@@ -1,0 +1,178 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.state.CapturableTypes;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Modifier;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides how the classes of libraries are saved, and which of them a store may name. */
+public final class LibraryTypes {
+    /**
+     * Packages of data types that any field may hold, whatever its declared type. A name that ends with a dot includes
+     * subpackages.
+     */
+    private static final List<String> KNOWN = List.of(
+            "com.google.common.base",
+            "com.google.common.collect",
+            "com.google.common.primitives",
+            "com.google.protobuf",
+            "com.fasterxml.jackson.databind.node",
+            "tools.jackson.databind.node",
+            "it.unimi.dsi.fastutil.",
+            "org.apache.commons.collections4.",
+            "org.eclipse.collections.",
+            "org.joda.money",
+            "org.roaringbitmap.",
+            "kotlin",
+            "kotlin.collections.",
+            "kotlin.comparisons",
+            "kotlin.ranges",
+            "kotlin.time");
+
+    /**
+     * Classes whose serialized form is JSON text, which turns decimals into doubles, longs into ints and bytes into
+     * strings.
+     */
+    private static final Set<String> INEXACT_FORM =
+            Set.of("com.fasterxml.jackson.databind.node.BaseJsonNode", "tools.jackson.databind.node.BaseJsonNode");
+
+    /** Types that are immutable by contract, although their fields do not show it. */
+    private static final Set<String> IMMUTABLE = Set.of(
+            "com.google.common.collect.ImmutableCollection",
+            "com.google.common.collect.ImmutableMap",
+            "com.google.common.collect.ImmutableMultimap",
+            "com.google.common.collect.ImmutableRangeMap",
+            "com.google.common.collect.ImmutableRangeSet",
+            "com.google.common.collect.ImmutableTable",
+            "com.google.protobuf.ByteString",
+            "com.google.protobuf.MessageLite",
+            "org.eclipse.collections.api.collection.ImmutableCollection",
+            "org.eclipse.collections.api.collection.primitive.ImmutablePrimitiveCollection",
+            "org.eclipse.collections.api.map.ImmutableMapIterable",
+            "org.eclipse.collections.api.multimap.ImmutableMultimap",
+            "kotlin.Lazy");
+
+    private LibraryTypes() {}
+
+    /** Returns the serializer of a class with {@linkplain CapturableTypes#hasLibraryState library state}. */
+    public static Serializer serializer(Class<?> type) {
+        try {
+            String refusal = refusal(type);
+            if (refusal != null) {
+                return refused(type, refusal);
+            }
+            boolean isUnnamed = type.isAnonymousClass() || type.isLocalClass();
+            if (isUnnamed && !(CapturableTypes.isLibrary(type) && SerialClass.definesForm(type))) {
+                return refused(type, "which is a local or anonymous class, whose name is not stable");
+            }
+            if (SerialClass.definesForm(type) && !isAnyOf(type, INEXACT_FORM)) {
+                return new FormSerializer(
+                        type,
+                        isImmutable(type, new HashSet<>())
+                                ? Form.IMMUTABLE
+                                : SerialClass.of(type).isReplaced() ? Form.RESOLVED : Form.IN_PLACE);
+            }
+            if (type.getEnclosingClass() != null && !Modifier.isStatic(type.getModifiers())) {
+                return refused(type, "which is a view or an inner object without a serialized form");
+            }
+            return new FieldsSerializer(type);
+        } catch (InaccessibleObjectException closed) {
+            return new RefusedSerializer(type, "whose package is not open: " + OpenPackages.cure(type));
+        } catch (LinkageError missing) {
+            return refused(type, "whose members cannot be read (" + missing + ")");
+        }
+    }
+
+    private static Serializer refused(Class<?> type, String reason) {
+        return new RefusedSerializer(
+                type,
+                reason
+                        + ": copy its contents into a supported type, provide a StateCodec for it, or mark the field @Ephemeral");
+    }
+
+    /** Returns the reason why objects of a class may not be saved or created; null if they may. */
+    static @Nullable String refusal(Class<?> type) {
+        String name = type.getName();
+        if (name.startsWith("com.google.common.cache.") || name.startsWith("com.github.benmanes.caffeine.")) {
+            return "which is a cache, whose serialized form omits the entries";
+        }
+        // Deserializing objects of these classes can invoke any method.
+        if (type.getPackageName().endsWith(".functors") || type.isSynthetic() || type.isHidden()) {
+            return "which is code";
+        }
+        if (!CapturableTypes.isData(type)) {
+            return "which is not data";
+        }
+        Class<?> base = type;
+        while (base != null && !StateTypes.isPlatform(base)) {
+            base = base.getSuperclass();
+        }
+        return base == null || CapturableTypes.holdsNothing(base.getName())
+                ? null
+                : "which extends " + base.getName() + " and inherits its state";
+    }
+
+    /**
+     * Returns the serializer for a stored descriptor, whose kind may differ from that of the class's current
+     * serializer.
+     */
+    public static Serializer stored(Serializer today, Descriptor then) {
+        Form form = Form.of(then);
+        if (today instanceof RefusedSerializer || today.descriptor().equals(then)) {
+            return today;
+        }
+        if (form != null) {
+            return new FormSerializer(today.type(), form);
+        }
+        FieldsSerializer fields = today instanceof FieldsSerializer same ? same : new FieldsSerializer(today.type());
+        fields.checkReadable(then);
+        return fields;
+    }
+
+    /** Returns whether a class, or one of its superclasses, is in one of the {@linkplain #KNOWN known packages}. */
+    public static boolean isKnown(Class<?> type) {
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            String name = each.getPackageName();
+            if (KNOWN.stream()
+                    .anyMatch(known -> known.endsWith(".") ? (name + '.').startsWith(known) : name.equals(known))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isImmutable(Class<?> type, Set<Class<?>> seen) {
+        return isAnyOf(type, IMMUTABLE)
+                || !seen.add(type)
+                || FieldsSerializer.levels(type).stream()
+                        .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                        .filter(each -> !Modifier.isStatic(each.getModifiers()))
+                        .allMatch(each -> Modifier.isFinal(each.getModifiers()) && isValue(each.getType(), seen));
+    }
+
+    private static boolean isValue(Class<?> type, Set<Class<?>> seen) {
+        if (type.isPrimitive() || type.isEnum() || type.isArray()) {
+            return !type.isArray();
+        }
+        return StateTypes.isPlatform(type)
+                ? Serializers.of(type).descriptor().kind().inline
+                : Modifier.isFinal(type.getModifiers()) && isImmutable(type, seen);
+    }
+
+    private static boolean isAnyOf(@Nullable Class<?> type, Set<String> names) {
+        return type != null
+                && (names.contains(type.getName())
+                        || isAnyOf(type.getSuperclass(), names)
+                        || Stream.of(type.getInterfaces()).anyMatch(each -> isAnyOf(each, names)));
+    }
+}

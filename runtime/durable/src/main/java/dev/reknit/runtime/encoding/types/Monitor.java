@@ -1,0 +1,13 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.jdk.BuiltIn;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+
+/**
+ * Replaces a {@code new Object()} that a constructor assigns to a saved field. Other plain objects are not replaced,
+ * since they may be sentinels that are compared with a constant, which a recovered copy would not match.
+ */
+public final class Monitor {
+    public static final Serializer SERIALIZER = BuiltIn.<Monitor>object(
+            Monitor.class, Object.class.getName(), "", (lock, to) -> {}, from -> new Monitor(), (lock, from) -> {});
+}

@@ -1,0 +1,138 @@
+package dev.reknit.runtime.encoding.types;
+
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A FIFO queue of the objects that remain to be written. It is paged: a single array for millions of objects would be
+ * copied as it grows, and would be allocated in the old generation, where each stored reference costs the collector
+ * work.
+ */
+public final class ObjectQueue {
+    private static final int PAGE_BITS = 12;
+    private static final int PAGE = 1 << PAGE_BITS;
+
+    /** The initial size of the first page, which grows by doubling. */
+    private static final int INITIAL_CAPACITY = 4;
+
+    private final NumberQueue numbers = new NumberQueue();
+    private @Nullable Object[][] objects = {new @Nullable Object[INITIAL_CAPACITY]};
+    private int capacity = INITIAL_CAPACITY;
+    private int first;
+    private int end;
+
+    /** Whether removed objects are retained for {@link #all}. */
+    private boolean keeps;
+
+    private @Nullable List<Object> all;
+
+    /** Retains removed objects from now on. */
+    public void keep() {
+        keeps = true;
+    }
+
+    public void add(Object object, long number) {
+        int at = end;
+        if (at == capacity) {
+            grow();
+        }
+        objects[page(at)][place(at)] = object;
+        numbers.add(number);
+        end = at + 1;
+    }
+
+    private void grow() {
+        int page = page(capacity);
+        if (page == 0) {
+            objects[0] = Arrays.copyOf(objects[0], capacity * 2);
+            capacity *= 2;
+            return;
+        }
+        if (page == objects.length) {
+            objects = Arrays.copyOf(objects, page * 2);
+        }
+        objects[page] = new @Nullable Object[PAGE];
+        capacity = Math.addExact(capacity, PAGE);
+    }
+
+    public boolean isEmpty() {
+        return first == end;
+    }
+
+    /** Returns the number of the object that {@link #take} returns next. */
+    public long number() {
+        return numbers.peek();
+    }
+
+    public Object take() {
+        Object taken = at(first);
+        numbers.drop();
+        if (keeps) {
+            first++;
+            return taken;
+        }
+        objects[page(first)][place(first)] = null;
+        if (++first == end) {
+            first = 0;
+            end = 0;
+        }
+        return taken;
+    }
+
+    /**
+     * Returns a view of the queued objects, in order. It includes removed objects if they are {@linkplain #keep
+     * retained}.
+     */
+    public List<Object> all() {
+        if (all == null) {
+            all = new AbstractList<>() {
+                @Override
+                public Object get(int index) {
+                    return at(index);
+                }
+
+                @Override
+                public int size() {
+                    return end;
+                }
+            };
+        }
+        return all;
+    }
+
+    /** Removes all objects. */
+    public void clear() {
+        while (!isEmpty()) {
+            Object unused = take();
+        }
+    }
+
+    /** Releases the retained objects. The queue must be empty. */
+    public void forget() {
+        while (end > 0) {
+            end--;
+            objects[page(end)][place(end)] = null;
+        }
+        first = 0;
+    }
+
+    /** Returns the length of {@link #all}. */
+    public int size() {
+        return end;
+    }
+
+    public Object at(int index) {
+        return Objects.requireNonNull(objects[page(index)][place(index)]);
+    }
+
+    private static int page(int index) {
+        return index >>> PAGE_BITS;
+    }
+
+    private static int place(int index) {
+        return index & (PAGE - 1);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.Key;
+import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import java.lang.reflect.Field;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a reference to another durable object, as its class and its key. */
+public final class OwnerSerializer extends Serializer {
+    private static final ClassValue<Serializer> FORMS = new ClassValue<>() {
+        @Override
+        protected Serializer computeValue(Class<?> type) {
+            Serializer state = Serializers.of(type);
+            Shape own = state.shapes().get(state.shapes().size() - 1);
+            return new OwnerSerializer(type, new Shape(own.name(), own.formerNames(), List.of(KEY)));
+        }
+    };
+
+    private static final Shape.Field KEY = new Shape.Field("key", "Ljava/lang/String;", true);
+
+    private OwnerSerializer(Class<?> type, Shape shape) {
+        super(type, List.of(shape), Descriptor.of(Kind.NAMED, List.of(shape.bare())));
+    }
+
+    public static Serializer of(Class<?> type) {
+        return FORMS.get(type);
+    }
+
+    /** Returns the name of the {@link Key} field, or null if there is none. */
+    public static @Nullable String keyField(Class<?> type) {
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (field.isAnnotationPresent(Key.class)) {
+                    return field.getName();
+                }
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void write(Object object, StateWriter to) {
+        to.putReference(SaveableSerializer.listener(object) instanceof StateOwner owner ? owner.key() : null);
+    }
+
+    @Override
+    public Object make(StateReader from) {
+        Object key = from.takeReference();
+        return from.owner(type(), key == null ? null : key.toString());
+    }
+}

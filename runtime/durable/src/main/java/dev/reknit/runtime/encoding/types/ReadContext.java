@@ -1,0 +1,77 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The graph that a {@link StateReader} takes references from. It creates the objects, and decides when to fill them. */
+public interface ReadContext {
+    /** Limits the recursion depth through final fields. Beyond half of it, objects are created deepest first. */
+    int MAX_DEPTH = 200;
+
+    /** Returns the records that are read. */
+    StoredGraph stored();
+
+    /** Returns the classes that may be instantiated. */
+    StateTypes types();
+
+    /** Returns the comparators and clocks that the root's constructor has set. */
+    Map<ConstructorValues.Name, Object> constructed();
+
+    /** Returns the serializer of a stored class. A missing class is accepted only in a removed field. */
+    Serializer serializer(StoredClass type);
+
+    /** Returns the class to read a value as. In a removed field, an unreadable value is preserved as stored bytes. */
+    StoredClass readAs(StoredClass type, ByteInput in);
+
+    /** Sets whether the next values belong to a removed field, and returns the previous setting. */
+    boolean lenient(boolean now);
+
+    /** Returns the value of a field, and creates it if necessary; null if the field is assigned later. */
+    @Nullable
+    Object referred(long number);
+
+    /** Registers the object that is being created for a slot. */
+    void constructing(int slot, Object object);
+
+    /** Binds a number to an empty object, unless the number is already bound. Returns the bound object. */
+    Object into(long number, Object empty);
+
+    /** Returns whether the object in a final field of the object in a slot receives its saved data. */
+    boolean claim(int holder, @Nullable Object there);
+
+    /** Returns whether a saved object takes the place of the one in a final field, instead of filling it. */
+    boolean isReplaced(long number);
+
+    /** Binds a number to the object in a final field, and restores the saved state into that object. */
+    void refill(long number, @Nullable Object there);
+
+    /** Returns whether an object must exist before the values of its final fields can be created. */
+    boolean isInFinalCycle(int slot);
+
+    /** Returns whether collections that depend on other objects must be filled later. */
+    boolean defersContents();
+
+    /** Completes the objects that an eager object's constructor is about to use. Does nothing for other objects. */
+    void finishPartsOf(int slot);
+
+    /**
+     * Notes that a record's constructor has copied or transformed its components.
+     *
+     * @return true if this was not known before, in which case the components may have been incomplete
+     */
+    boolean foundEager(int slot);
+
+    /** Registers the components that the constructor of a record has replaced with copies. */
+    void copied(List<CopiedComponent> components);
+
+    /** Notes that the state contains objects that are not in any checkpoint. */
+    void outdated();
+}

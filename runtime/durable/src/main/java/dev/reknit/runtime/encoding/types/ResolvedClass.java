@@ -1,0 +1,107 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownObject;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import org.jspecify.annotations.Nullable;
+
+/** The current serializer of a {@link StoredClass}, and the mapping of its fields. Not thread-safe. */
+public final class ResolvedClass {
+    private final Descriptor descriptor;
+    private @Nullable Serializer serializer;
+    private @Nullable FieldMapping mapping;
+    private @Nullable StoredClass opaque;
+
+    /** The constants of an enum that have been read, by their index in the descriptor; null before the first. */
+    private @Nullable Object @Nullable [] constants;
+
+    private ResolvedClass(Descriptor descriptor) {
+        this.descriptor = descriptor;
+    }
+
+    /** Returns the resolution of a stored class, which is created on first use and attached to that class. */
+    public static ResolvedClass of(StoredClass type) {
+        ResolvedClass known = (ResolvedClass) type.resolution;
+        if (known == null) {
+            known = new ResolvedClass(type.descriptor);
+            type.resolution = known;
+        }
+        return known;
+    }
+
+    /** Creates the pseudo-class that describes the parameters of a call. */
+    public static StoredClass ofCall(Descriptor descriptor, @Nullable FieldMapping mapping) {
+        StoredClass call = new StoredClass(descriptor);
+        of(call).mapping = mapping;
+        return call;
+    }
+
+    /** Returns a variant of this class whose objects are read as {@link UnknownObject}s. */
+    public StoredClass opaque() {
+        if (opaque == null) {
+            opaque = new StoredClass(descriptor);
+            of(opaque).serializer = new UnknownSerializer(descriptor);
+        }
+        return opaque;
+    }
+
+    /** Returns whether the class is unchanged since it was stored. Also true if it was never resolved. */
+    public boolean isCurrent() {
+        if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
+            return Serializers.of(serializer.type()).descriptor().equals(descriptor);
+        }
+        return serializer == null || serializer.descriptor().equals(descriptor);
+    }
+
+    /**
+     * Returns the current serializer of the class.
+     *
+     * @throws StateReadException if the class has changed incompatibly
+     */
+    public Serializer serializer(StateTypes types) {
+        Serializer known = serializer;
+        if (known == null) {
+            known = types.find(descriptor);
+            if (known == null) {
+                known = new UnknownSerializer(descriptor);
+            }
+            boolean isUnchanged =
+                    known instanceof SaveableSerializer && known.descriptor().equals(descriptor);
+            mapping = isUnchanged
+                    ? null
+                    : FieldMapping.between(descriptor, known.type().getName(), known.shapes());
+            serializer = known;
+        }
+        return known;
+    }
+
+    /** Returns an enum constant by the index of its name in the descriptor. */
+    public Object constant(int index, Serializer today, StateReader from) {
+        if (constants == null) {
+            constants = new @Nullable Object[descriptor.constants().size()];
+        }
+        @Nullable Object[] known = constants;
+        if (index >= known.length) {
+            throw from.damaged("constant " + index + " of " + descriptor.name());
+        }
+        if (!(today instanceof EnumSerializer)) {
+            throw from.damaged("a constant of " + descriptor.name());
+        }
+        if (known[index] == null) {
+            known[index] =
+                    ((EnumSerializer) today).constant(descriptor.constants().get(index));
+        }
+        return known[index];
+    }
+
+    /**
+     * Returns the mapping from stored to current fields, or null if they are the same. Call {@link #serializer} first.
+     */
+    public @Nullable FieldMapping mapping() {
+        return mapping;
+    }
+}

@@ -1,0 +1,245 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.state.CommitListener;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Tracked;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The serializer of a woven class. */
+public final class SaveableSerializer extends Serializer {
+    /** The class of each shape. */
+    private final List<Class<?>> classes;
+
+    private final Map<Integer, Field> fields = new ConcurrentHashMap<>();
+    private final @Nullable MethodHandle constructor;
+
+    /** Whether the class is durable, so that each object has its own stored state. */
+    private final boolean owns;
+
+    /**
+     * Whether some instances may be constants. Null until needed, because determining the answer initializes the class.
+     */
+    private volatile @Nullable Boolean constants;
+
+    private SaveableSerializer(
+            Class<?> type, List<Shape> shapes, List<Class<?>> classes, @Nullable MethodHandle constructor) {
+        super(
+                type,
+                shapes,
+                Descriptor.of(Kind.OBJECT, shapes.stream().map(Shape::bare).toList()));
+        this.classes = classes;
+        this.constructor = constructor;
+        this.owns = type.isAnnotationPresent(Checkpointed.class);
+    }
+
+    /** Returns whether the class is durable, so that each object has its own stored state. */
+    public boolean owns() {
+        return owns;
+    }
+
+    /** Returns whether an object is durable, with its own stored state. */
+    public static boolean isOwner(Object object) {
+        return listener(object) instanceof StateOwner owner && owner.isOf(object);
+    }
+
+    /** Returns whether a final field of a durable object holds a container's bean, which is not part of its state. */
+    public static boolean isInjected(@Nullable Object value) {
+        return Host.isComponent(value) && value != null && !isOwner(value);
+    }
+
+    /** Returns whether the value of a final field of a durable object is a bean or a lock, and so is not saved. */
+    public static boolean isSupplied(Object value) {
+        return value.getClass() == Object.class || isInjected(value);
+    }
+
+    /** Returns the commit listener of an object, or null if it has none. */
+    public static @Nullable CommitListener listener(Object object) {
+        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
+        return lock == null ? null : lock.listener();
+    }
+
+    static Serializer of(Class<?> type) {
+        List<Shape> shapes = new ArrayList<>();
+        List<Class<?>> classes = new ArrayList<>();
+        for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
+            try {
+                shapes.add(0, Shape.of(each));
+                classes.add(0, each);
+            } catch (ReflectiveOperationException | RuntimeException e) {
+                return new RefusedSerializer(
+                        type,
+                        "which extends a woven class and is not woven itself (" + each.getName()
+                                + "): include it in weaving");
+            }
+        }
+        try {
+            return new SaveableSerializer(type, List.copyOf(shapes), List.copyOf(classes), constructor(type));
+        } catch (NoSuchMethodException made) {
+            return new RefusedSerializer(
+                    type, "which is a Spring component rather than state: mark the field that refers to it @Ephemeral");
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return new RefusedSerializer(
+                    type,
+                    "whose constructor for saved state cannot be reached (" + e.getMessage() + "): open its package to "
+                            + "Reknit, or weave it again with this version");
+        }
+    }
+
+    /**
+     * Returns the constructor for saved state. Null for abstract and durable classes, which are never created that way.
+     */
+    private static @Nullable MethodHandle constructor(Class<?> type) throws ReflectiveOperationException {
+        if (Modifier.isAbstract(type.getModifiers()) || type.isAnnotationPresent(Checkpointed.class)) {
+            return null;
+        }
+        Constructor<?> constructor = type.getDeclaredConstructor(StateReader.class);
+        constructor.setAccessible(true);
+        return MethodHandles.lookup()
+                .unreflectConstructor(constructor)
+                .asType(MethodType.methodType(Object.class, StateReader.class));
+    }
+
+    @Override
+    public void put(Object object, StateWriter to) {
+        if (owns && !to.knows(object) && listener(object) instanceof StateOwner owner) {
+            if (!owner.isOf(object)) {
+                throw to.refusal("a copy of a " + type().getName()
+                        + " that was created without a constructor, and is not durable: refer to the"
+                        + " object itself, or mark the field @Ephemeral");
+            }
+            String reason = to.isGiven() ? null : owner.whyNotMade();
+            if (reason != null) {
+                throw to.refusal("a " + type().getName() + ", which is a separate durable object and " + reason
+                        + ": mark the field @Ephemeral, or keep its key");
+            }
+            if (!to.isGiven()) {
+                to.owners().referredTo(object);
+            }
+            OwnerSerializer.of(type()).put(object, to);
+            return;
+        }
+        Serializer constant = hasConstants() ? ConstantSerializer.ofConstant(object) : null;
+        if (constant != null) {
+            constant.put(object, to);
+        } else {
+            super.put(object, to);
+        }
+    }
+
+    private boolean hasConstants() {
+        Boolean known = constants;
+        if (known == null) {
+            known = !owns && descriptor().finals() == descriptor().fields().size() && ConstantSerializer.hasAny(type());
+            constants = known;
+        }
+        return known;
+    }
+
+    @Override
+    public void write(Object object, StateWriter to) {
+        Saveable saveable = (Saveable) object;
+        // The values of a durable object's final fields come from its own constructor.
+        to.given(owns && listener(object) instanceof StateOwner);
+        saveable.reknit$saveFinal(to);
+        to.given(false);
+        saveable.reknit$save(to);
+    }
+
+    @Override
+    public Object make(StateReader from) {
+        if (constructor == null) {
+            throw new StateReadException("The saved state has an object of " + type().getName()
+                    + (owns ? ", which is a separate durable object" : ", which is abstract now"));
+        }
+        try {
+            Object made = (Object) constructor.invokeExact(from);
+            for (int each : from.addedFinals()) {
+                ConstructorValues.initialize(field(each), made);
+            }
+            return made;
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new StateReadException("The constructor for saved state of " + type().getName() + " failed", e);
+        }
+    }
+
+    @Override
+    public void load(Object made, StateReader from) {
+        ((Saveable) made).reknit$load(from);
+    }
+
+    @Override
+    public void reload(Object there, StateReader from) {
+        keepAdded(this, there, from);
+    }
+
+    @Override
+    public Field field(int place) {
+        return fields.computeIfAbsent(place, this::find);
+    }
+
+    private Field find(int place) {
+        Shape.Field wanted = descriptor().fields().get(place);
+        for (int level = 0; level < classes.size(); level++) {
+            for (Shape.Field each : descriptor().levels().get(level).fields()) {
+                if (each == wanted) {
+                    return accessible(classes.get(level), each.name());
+                }
+            }
+        }
+        throw new AssertionError("no field " + place + " of " + type().getName());
+    }
+
+    private static Field accessible(Class<?> type, String name) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (ReflectiveOperationException | RuntimeException closed) {
+            throw new StateReadException(
+                    "The field " + type.getName() + '.' + name + " cannot be accessed (" + closed
+                            + "): open its package to Reknit",
+                    closed);
+        }
+    }
+
+    /** Loads an object, and leaves the constructor's values in the fields that were not stored. */
+    static void keepAdded(Serializer serializer, Object there, StateReader from) {
+        Map<Field, @Nullable Object> added = new HashMap<>();
+        for (int each : from.added()) {
+            added.put(serializer.field(each), Instances.get(serializer.field(each), there));
+        }
+        serializer.load(there, from);
+        added.forEach((field, value) -> Instances.set(field, there, value));
+    }
+
+    @Override
+    public void refill(Object there, StateReader from) {
+        ((Saveable) there).reknit$refill(from);
+    }
+}

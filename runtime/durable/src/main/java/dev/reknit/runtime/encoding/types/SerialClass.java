@@ -1,0 +1,148 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.StateTypes;
+import java.io.Externalizable;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a class that have a meaning in the Java Object Serialization Specification.
+ *
+ * @param levels the serializable classes of the hierarchy, the highest first; only the class itself if it is
+ *     {@link Externalizable}
+ * @param constructor creates an object as deserialization does; null if the class has no suitable constructor
+ */
+record SerialClass(
+        List<Level> levels,
+        boolean isExternal,
+        @Nullable Constructor<?> constructor,
+        @Nullable Method writeReplace,
+        @Nullable Method readResolve) {
+    private static final ClassValue<SerialClass> ALL = new ClassValue<>() {
+        @Override
+        protected SerialClass computeValue(Class<?> type) {
+            boolean isExternal = Externalizable.class.isAssignableFrom(type);
+            List<Level> levels = isExternal
+                    ? List.of(new Level(type.getName(), List.of(), null, null))
+                    : FieldsSerializer.levels(type).stream()
+                            .filter(Serializable.class::isAssignableFrom)
+                            .map(Level::of)
+                            .toList();
+            return new SerialClass(
+                    levels,
+                    isExternal,
+                    constructor(type, isExternal),
+                    inherited(type, "writeReplace"),
+                    inherited(type, "readResolve"));
+        }
+    };
+
+    /** One class of the hierarchy, with the fields that default serialization writes. */
+    record Level(
+            String name,
+            List<Field> fields,
+            @Nullable Method writeObject,
+            @Nullable Method readObject) {
+        static Level of(Class<?> type) {
+            return new Level(
+                    type.getName(),
+                    Instances.fieldsOf(type).stream()
+                            .filter(each -> !Modifier.isTransient(each.getModifiers()))
+                            .toList(),
+                    declared(type, "writeObject", ObjectOutputStream.class),
+                    declared(type, "readObject", ObjectInputStream.class));
+        }
+    }
+
+    static SerialClass of(Class<?> type) {
+        return ALL.get(type);
+    }
+
+    /** Returns whether a class defines a serialized form other than its fields. */
+    static boolean definesForm(Class<?> type) {
+        if (!Serializable.class.isAssignableFrom(type)) {
+            return false;
+        }
+        SerialClass found = of(type);
+        return found.isExternal
+                || found.isReplaced()
+                || found.levels.stream().anyMatch(each -> each.writeObject != null || each.readObject != null);
+    }
+
+    boolean isReplaced() {
+        return writeReplace != null || readResolve != null;
+    }
+
+    private static @Nullable Constructor<?> constructor(Class<?> type, boolean isExternal) {
+        Class<?> base = type;
+        while (!isExternal && base != null && Serializable.class.isAssignableFrom(base)) {
+            base = base.getSuperclass();
+        }
+        if (base == null || Modifier.isAbstract(type.getModifiers())) {
+            return null;
+        }
+        try {
+            return Instances.allocator(type, base.getDeclaredConstructor());
+        } catch (NoSuchMethodException none) {
+            return null;
+        }
+    }
+
+    private static @Nullable Method inherited(Class<?> type, String name) {
+        for (Class<?> each = type; each != null && !StateTypes.isPlatform(each); each = each.getSuperclass()) {
+            Method method = declared(each, name);
+            if (method != null) {
+                int access = method.getModifiers();
+                boolean isVisible = (access & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
+                        || (Modifier.isPrivate(access)
+                                ? each == type
+                                : each.getPackageName().equals(type.getPackageName()));
+                return isVisible && method.getReturnType() == Object.class ? method : null;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Method declared(Class<?> type, String name, Class<?>... parameters) {
+        try {
+            Method method = type.getDeclaredMethod(name, parameters);
+            if ((method.getModifiers() & (Modifier.STATIC | Modifier.ABSTRACT)) != 0
+                    || (parameters.length > 0 && !Modifier.isPrivate(method.getModifiers()))) {
+                return null;
+            }
+            OpenPackages.share(type);
+            method.setAccessible(true);
+            return method;
+        } catch (NoSuchMethodException none) {
+            return null;
+        }
+    }
+
+    /** Invokes one of the serialization methods, and propagates its exception. */
+    static @Nullable Object call(Method method, Object receiver, Object... arguments) throws IOException {
+        try {
+            return method.invoke(receiver, arguments);
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        } catch (InvocationTargetException wrapper) {
+            Throwable thrown = wrapper.getCause();
+            if (thrown instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            if (thrown instanceof Error error) {
+                throw error;
+            }
+            throw thrown instanceof IOException io ? io : new IOException(thrown);
+        }
+    }
+}

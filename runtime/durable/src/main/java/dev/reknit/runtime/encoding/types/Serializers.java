@@ -1,0 +1,113 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.jdk.BuiltIns;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownObject;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.state.CapturableTypes;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the serializer of a class. */
+public final class Serializers {
+    private static final ClassValue<Serializer> FORMS = new ClassValue<>() {
+        @Override
+        protected Serializer computeValue(Class<?> type) {
+            return find(type);
+        }
+    };
+
+    private Serializers() {}
+
+    /** Returns the serializer of a class. For a class that cannot be saved, that is a {@link RefusedSerializer}. */
+    public static Serializer of(Class<?> type) {
+        return FORMS.get(type);
+    }
+
+    /** Returns the serializer of an object. */
+    public static Serializer of(Object object) {
+        return of(object.getClass()).of(object);
+    }
+
+    private static Serializer find(Class<?> type) {
+        Serializer serializer = BuiltIns.of(type);
+        if (serializer != null) {
+            return serializer;
+        }
+        if (type == Monitor.class) {
+            return Monitor.SERIALIZER;
+        }
+        if (type == UnknownObject.class) {
+            return UnknownSerializer.ANY;
+        }
+        if (type.isArray()) {
+            return ArraySerializer.of(type);
+        }
+        if (Enum.class.isAssignableFrom(type)) {
+            return type.isEnum() ? new EnumSerializer(type) : of(type.getSuperclass());
+        }
+        if (Saveable.class.isAssignableFrom(type) && !CapturableTypes.isLibrary(GeneratedClasses.bean(type))) {
+            Class<?> woven = GeneratedClasses.bean(type);
+            return woven != type && Saveable.class.isAssignableFrom(woven)
+                    ? new GeneratedSubclassSerializer(type, of(woven))
+                    : SaveableSerializer.of(type);
+        }
+        Serializer codec = Codecs.of(type);
+        if (codec != null) {
+            return codec;
+        }
+        if (type.isRecord()) {
+            return RecordSerializer.of(type);
+        }
+        boolean isLibrary =
+                !type.isInterface() && CapturableTypes.hasLibraryState(type) && RefusedSerializer.reason(type) == null;
+        return isLibrary ? LibraryTypes.serializer(type) : new RefusedSerializer(type, reason(type));
+    }
+
+    private static String reason(Class<?> type) {
+        if (type.isHidden() || type.isSynthetic()) {
+            return "which is a lambda: use an enum constant, or an object of a woven class";
+        }
+        String known = RefusedSerializer.reason(type);
+        if (known == null && type.getClassLoader() != null && (type.isAnonymousClass() || type.isLocalClass())) {
+            return "which is a local or anonymous class, whose name is not stable: make it a static nested class";
+        }
+        return known != null
+                ? known
+                : "which is neither woven nor has a codec: make its class reachable for the weaver (nest"
+                        + " it in a state class, or declare a field of its type or a supertype), or provide a"
+                        + " StateCodec for it, or mark the field @Ephemeral";
+    }
+
+    /** Returns whether every value of a declared type is written inline. */
+    static boolean isValue(Class<?> type) {
+        return type.isPrimitive()
+                || type == String.class
+                || type.isEnum()
+                || (java.lang.reflect.Modifier.isFinal(type.getModifiers())
+                        && !type.isArray()
+                        && of(type).descriptor().kind().inline);
+    }
+
+    /** Returns whether a value is written inline. */
+    public static boolean isInline(@Nullable Object value) {
+        return value == null || of(value).descriptor().kind().inline;
+    }
+
+    /** Returns the primitive class for a descriptor letter, or null for a reference type. */
+    public static @Nullable Class<?> primitive(char letter) {
+        return switch (letter) {
+            case 'Z' -> boolean.class;
+            case 'B' -> byte.class;
+            case 'S' -> short.class;
+            case 'C' -> char.class;
+            case 'I' -> int.class;
+            case 'J' -> long.class;
+            case 'F' -> float.class;
+            case 'D' -> double.class;
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,93 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/**
+ * The positions of the stored map values that a later change of their key replaces or removes. Not thread-safe.
+ *
+ * <p>The objects in such a value must not be created. They may have left the state, so their {@code AfterRecovery}
+ * methods must not run, and their classes may be gone. Their newest records may even be inconsistent: an untracked
+ * object that has left the state is still compared and saved, while its new owner changes it under another lock.
+ */
+public final class SupersededValues {
+    private final StoredGraph stored;
+    private final Map<byte[], BitSet> positions = new IdentityHashMap<>(0);
+    private final LongConsumer noteObject = number -> hasObject = true;
+
+    /** Whether the value that was scanned last refers to an object. Other values are simply read. */
+    private boolean hasObject;
+
+    public SupersededValues(StoredGraph stored) {
+        this.stored = stored;
+    }
+
+    /**
+     * Finds the superseded values of a map. Keys that are changed individually are equal exactly if their bytes are.
+     *
+     * @param at the offset of the contents in the map's own record
+     */
+    public void find(int slot, int at) {
+        List<Piece> pieces = stored.pieces(slot);
+        ByteInput own = stored.input(slot);
+        own.at = at;
+        // The last change of each key, as the input behind that key.
+        Map<ByteBuffer, ByteInput> last = new HashMap<>();
+        for (Piece each : pieces) {
+            ByteInput in = stored.input(each);
+            while (each.kind() == DescriptorTable.CHANGES && !in.atEnd()) {
+                boolean present = in.bool();
+                ByteBuffer key = stored.scan().reference(in);
+                ByteInput value = new ByteInput(in.bytes, in.at, in.end);
+                if (present) {
+                    stored.scan().skip('L', in, null);
+                }
+                value.end = in.at;
+                ByteInput earlier = last.put(key, value);
+                if (earlier != null && !earlier.atEnd()) {
+                    skipValue(earlier, true);
+                }
+            }
+        }
+        findInContents(own, last);
+        for (Piece each : pieces) {
+            if (each.kind() == DescriptorTable.MORE) {
+                findInContents(stored.input(each), last);
+            }
+        }
+    }
+
+    private void findInContents(ByteInput in, Map<ByteBuffer, ?> changed) {
+        while (!in.atEnd()) {
+            skipValue(in, changed.containsKey(stored.scan().reference(in)));
+        }
+    }
+
+    private void skipValue(ByteInput in, boolean isSuperseded) {
+        int from = in.at;
+        hasObject = false;
+        stored.scan().skip('L', in, noteObject);
+        if (isSuperseded && hasObject) {
+            positions.computeIfAbsent(in.bytes, any -> new BitSet()).set(from);
+        }
+    }
+
+    /** Skips the next value if it is superseded, and returns whether it was. */
+    public boolean skip(ByteInput in) {
+        BitSet inPart = positions.isEmpty() ? null : positions.get(in.bytes);
+        if (inPart == null || !inPart.get(in.at)) {
+            return false;
+        }
+        stored.scan().skip('L', in, null);
+        return true;
+    }
+}

@@ -1,0 +1,165 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateReadException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects objects of the application's generic classes that were saved with different type arguments than they are now
+ * declared with, such as a {@code Box<Integer>} in a {@code Box<Long>} field. A changed declaration affects all its
+ * values alike, so only a few values near the field are checked.
+ */
+public final class TypeArguments {
+    private static final int MAX_OBJECTS = 32;
+    private static final int MAX_ELEMENTS = 4;
+
+    /** The maximum number of elements visited in an array or collection, most of which may be null. */
+    private static final int MAX_PLACES = 1 << 10;
+
+    /** The saved fields of a class whose types have arguments or are variables. */
+    private static final ClassValue<List<Field>> GENERIC = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> generic = new ArrayList<>();
+            for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
+                OpenPackages.share(each);
+                for (Field field : each.getDeclaredFields()) {
+                    if (Settling.isSaved(field)
+                            && !(field.getGenericType() instanceof Class)
+                            && field.trySetAccessible()) {
+                        generic.add(field);
+                    }
+                }
+            }
+            return List.copyOf(generic);
+        }
+    };
+
+    private record Declared(ResolvedType type, Object value) {}
+
+    private final Variable variable;
+
+    private TypeArguments(Variable variable) {
+        this.variable = variable;
+    }
+
+    /** Returns the fields of a class that need this check, with their resolved types. */
+    public static Map<Field, ResolvedType> of(Class<?> type) {
+        List<Field> fields = GENERIC.get(type);
+        if (fields.isEmpty()) {
+            return Map.of();
+        }
+        Map<Type, ResolvedType> bound = ResolvedType.of(type, Map.of()).variablesOf(type);
+        Map<Field, ResolvedType> checked = new LinkedHashMap<>();
+        for (Field each : fields) {
+            ResolvedType resolved = ResolvedType.of(each.getGenericType(), bound);
+            boolean isInherited = !resolved.equals(ResolvedType.of(each.getGenericType(), Map.of()));
+            if (hasFinalArgument(resolved, isInherited)) {
+                checked.put(each, resolved);
+            }
+        }
+        return checked;
+    }
+
+    /**
+     * Returns whether a type has a type argument that can be checked here. Type arguments outside of application
+     * classes are checked by {@link ElementTypes}.
+     */
+    private static boolean hasFinalArgument(ResolvedType type, boolean within) {
+        boolean below = within || !isOfPlatform(type.raw());
+        return (within && isFinalOfPlatform(type.raw()))
+                || type.arguments().stream().anyMatch(each -> hasFinalArgument(each, below));
+    }
+
+    private static boolean isOfPlatform(Class<?> type) {
+        return type.getClassLoader() == null;
+    }
+
+    /**
+     * Returns whether a type is a final JDK class. Only such types can be checked reliably, since containers may store
+     * their own markers among the elements, and use {@code Object[]}.
+     */
+    private static boolean isFinalOfPlatform(Class<?> type) {
+        return isOfPlatform(type) && !type.isArray() && Modifier.isFinal(type.getModifiers());
+    }
+
+    /**
+     * Checks the value of a field or parameter.
+     *
+     * @throws StateReadException if it has different type arguments
+     */
+    public static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
+        TypeArguments check = new TypeArguments(variable);
+        Queue<Declared> ahead = new ArrayDeque<>();
+        check.add(declared, value, ahead);
+        try {
+            for (int left = MAX_OBJECTS; left > 0 && !ahead.isEmpty(); left--) {
+                Declared next = ahead.remove();
+                check.addParts(next.type(), next.value(), ahead);
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    private void add(ResolvedType type, @Nullable Object value, Queue<Declared> ahead) {
+        if (value == null) {
+            return;
+        }
+        if (!type.raw().isInstance(value)) {
+            if (isFinalOfPlatform(type.raw()) && isFinalOfPlatform(value.getClass())) {
+                throw new StateReadException(
+                        "The saved state has a " + value.getClass().getName() + " within " + variable.name()
+                                + ", which requires a " + type.raw().getName() + " now. " + variable.remedy());
+            }
+        } else if (!type.arguments().isEmpty()) {
+            ahead.add(new Declared(type, value));
+        }
+    }
+
+    private void addParts(ResolvedType type, Object value, Queue<Declared> ahead) throws IllegalAccessException {
+        List<ResolvedType> arguments = type.arguments();
+        if (!isOfPlatform(type.raw())) {
+            Map<Type, ResolvedType> bound = type.variablesOf(value.getClass());
+            for (Field each : GENERIC.get(value.getClass())) {
+                add(ResolvedType.of(each.getGenericType(), bound), each.get(value), ahead);
+            }
+        } else if (value instanceof Map<?, ?> map && arguments.size() == 2) {
+            addSome(arguments.get(0), map.keySet(), ahead);
+            addSome(arguments.get(1), map.values(), ahead);
+        } else if (value instanceof Collection<?> all) {
+            addSome(arguments.get(0), all, ahead);
+        } else if (value instanceof Object[] all) {
+            addSome(arguments.get(0), Arrays.asList(all), ahead);
+        } else if (value instanceof Optional<?> optional) {
+            add(arguments.get(0), optional.orElse(null), ahead);
+        } else if (value instanceof AtomicReference<?> reference) {
+            add(arguments.get(0), reference.get(), ahead);
+        }
+    }
+
+    private void addSome(ResolvedType type, Collection<?> all, Queue<Declared> ahead) {
+        int places = MAX_PLACES;
+        int elements = MAX_ELEMENTS;
+        for (Object each : all) {
+            add(type, each, ahead);
+            if (--places == 0 || (each != null && --elements == 0)) {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.StateRecoveryException;
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.stored.Refusal;
+import java.security.CodeSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Detects saved state whose classes are no longer woven, as after a build that wove only the changed files. */
+public final class UnwovenParts {
+    private UnwovenParts() {}
+
+    /** Returns whether a type is a named application class that is not woven and cannot be saved in any other way. */
+    public static boolean isUnwoven(Class<?> type) {
+        return !StateTypes.isPlatform(type)
+                && type.getCanonicalName() != null
+                && !type.isInterface()
+                && !type.isRecord()
+                && Arrays.stream(type.getInterfaces()).noneMatch(Saveable.class::isAssignableFrom)
+                && Serializers.of(type) instanceof RefusedSerializer;
+    }
+
+    public static StateReadException failure(Class<?>... types) {
+        String names = Arrays.stream(types).map(Class::getName).collect(Collectors.joining(" or "));
+        return new StateReadException("The saved state needs the class " + names
+                + ", which is no longer woven. Run a clean build that weaves all classes together (with Gradle, use"
+                + " the plugin dev.reknit). Check that the class is not excluded from weaving, and that the"
+                + " declared type of a saved field leads to it.");
+    }
+
+    /** Creates the failure for saved state that needs an object of a class that cannot be saved. */
+    public static StateReadException unreadable(RefusedSerializer refused) {
+        Class<?> type = refused.type();
+        return isUnwoven(type)
+                ? failure(type)
+                : new StateReadException(
+                        "Saved state cannot be read into a " + type.getTypeName() + ", " + refused.reason);
+    }
+
+    /**
+     * Throws if a recovery has left an object of an unwoven class in the state, or has failed because of such a class.
+     *
+     * <p>The journal does not record which classes were woven. A class is therefore reported only if the weaver listed
+     * it for the state and it is in the same jar or folder as the durable class. Objects of other classes may never
+     * have been saveable, and are still recovered by replaying the journal.
+     */
+    public static void check(Object root, List<Class<?>> declared, @Nullable Throwable failure) {
+        Set<Class<?>> unwoven = new LinkedHashSet<>();
+        addUnwoven(root.getClass(), root, unwoven);
+        declared.forEach(each -> addUnwoven(each, root, unwoven));
+        if (unwoven.isEmpty()) {
+            return;
+        }
+        if (failure == null || failure instanceof StateRecoveryException) {
+            checkReachable(root, unwoven);
+        } else if (lacksWovenMember(failure) || lacksWovenMember(failure.getCause())) {
+            StateReadException explained = failure(unwoven.toArray(Class<?>[]::new));
+            explained.addSuppressed(failure);
+            throw explained;
+        }
+    }
+
+    private static void addUnwoven(Class<?> type, Object root, Set<Class<?>> unwoven) {
+        List<Class<?>> found = new ArrayList<>();
+        Class<?> level = type;
+        for (; level != null && Objects.equals(source(level), source(root.getClass())); level = level.getSuperclass()) {
+            if (isUnwoven(level)) {
+                found.add(level);
+            }
+        }
+        // Subclasses of other classes, such as exceptions and threads, are never woven for saving.
+        if (level != null && (level == Object.class || Saveable.class.isAssignableFrom(level))) {
+            unwoven.addAll(found);
+        }
+    }
+
+    private static @Nullable CodeSource source(Class<?> type) {
+        return type.getProtectionDomain().getCodeSource();
+    }
+
+    /**
+     * Returns whether a failure is a linkage error for a member that the weaver adds. Woven code calls such members in
+     * its superclasses and in other classes of its package.
+     */
+    private static boolean lacksWovenMember(@Nullable Throwable failure) {
+        return failure instanceof IncompatibleClassChangeError
+                && String.valueOf(failure.getMessage()).contains("reknit");
+    }
+
+    private static void checkReachable(Object root, Set<Class<?>> unwoven) {
+        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
+        to.trace(new ReferencePath());
+        to.putObject(root);
+        while (!to.queue().isEmpty()) {
+            Object object = to.queue().take();
+            to.cutTo(0);
+            try {
+                Serializers.of(object).write(object, to);
+            } catch (Refusal refusal) {
+                Class<?> type = refusal.type();
+                if (type != null && unwoven.contains(type)) {
+                    throw failure(type);
+                }
+            }
+        }
+    }
+}

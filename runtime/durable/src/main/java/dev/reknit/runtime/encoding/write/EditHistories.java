@@ -1,0 +1,211 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.runtime.encoding.Audit;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.PieceTable;
+import dev.reknit.runtime.encoding.stored.Scan;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.collections.StoredKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link History} of each large object of one graph. Refers to no live object. Guarded by the graph's lock. */
+public final class EditHistories {
+    /** The length from which an object gets a history even though it has never changed. Most objects never change. */
+    static final int MIN_UNCHANGED_BYTES = 512;
+
+    final Scan scan;
+
+    /**
+     * The histories of the objects in the checkpoint file that was encoded last. Kept until that file is known to be
+     * durable.
+     */
+    List<History> ofFile = List.of();
+
+    private final ObjectTable table;
+    private final Key probe = new Key();
+    private Map<Key, History> byNumber = new HashMap<>();
+
+    /** The histories from before {@link #beginAnew}. */
+    private Map<Key, History> previous = Map.of();
+
+    private @Nullable FieldValues values;
+    private long encodings;
+
+    /** The total size of new byte arrays since the whole graph was last written. */
+    private long binaryBytes;
+
+    /** An object's number; mutable so that a lookup allocates nothing. */
+    private static final class Key {
+        long number;
+
+        Key of(long now) {
+            number = now;
+            return this;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key && key.number == number;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(number);
+        }
+    }
+
+    public EditHistories(ObjectTable table) {
+        this.table = table;
+        List<StoredClass> known = new ArrayList<>();
+        scan = new Scan(number -> {
+            while (known.size() <= number - DescriptorTable.FIRST) {
+                known.add(new StoredClass(table.classes().descriptor(DescriptorTable.FIRST + known.size())));
+            }
+            return known.get(number - DescriptorTable.FIRST);
+        });
+    }
+
+    long nextEncoding() {
+        return ++encodings;
+    }
+
+    public @Nullable History get(long number) {
+        return byNumber.isEmpty() ? null : byNumber.get(probe.of(number));
+    }
+
+    void put(History history) {
+        if (get(history.number) != history) {
+            byNumber.put(new Key().of(history.number), history);
+        }
+    }
+
+    public void forget(long number) {
+        if (!byNumber.isEmpty()) {
+            byNumber.remove(probe.of(number));
+        }
+    }
+
+    /**
+     * Causes each object to be written whole at its next change. Keeps the field histories, which an {@link Audit}
+     * needs for its comparisons.
+     */
+    public void forgetAll() {
+        byNumber.values().removeIf(EditHistory.class::isInstance);
+        byNumber.values().forEach(each -> each.reset(History.NONE));
+    }
+
+    /**
+     * Sets the current histories aside, before the whole graph is encoded. That encoding takes over the histories of
+     * the objects that it reaches.
+     */
+    public void beginAnew() {
+        previous = byNumber;
+        byNumber = new HashMap<>();
+        binaryBytes = 0;
+    }
+
+    @Nullable
+    History previous(long number) {
+        return previous.isEmpty() ? null : previous.get(probe.of(number));
+    }
+
+    public void forgetPrevious() {
+        if (!previous.isEmpty()) {
+            previous = Map.of();
+        }
+    }
+
+    /**
+     * Returns whether to keep an encoded copy of a collection that has not changed yet. Copies of byte arrays are
+     * limited, since binary data is mostly replaced, not edited.
+     */
+    boolean isWorthACopy(Object collection) {
+        if (collection instanceof byte[] bytes && bytes.length >= MIN_UNCHANGED_BYTES) {
+            binaryBytes += bytes.length;
+            return binaryBytes <= EditHistory.MAX_BYTES / 4;
+        }
+        return true;
+    }
+
+    /** Reads the fields of a woven object; the caller releases them. */
+    FieldValues read(Object object, Serializer serializer) {
+        if (values == null) {
+            values = new FieldValues(table);
+        }
+        values.read(object, serializer);
+        return values;
+    }
+
+    /** Returns whether a woven object has the fields of its newest revision. */
+    public boolean matches(Object object, FieldHistory history) {
+        FieldValues fields = read(object, Serializers.of(object));
+        try {
+            return table.trial().test(to -> history.matches(fields, to));
+        } finally {
+            fields.release();
+        }
+    }
+
+    /** As {@code GraphDecoding.resumeEdits}. */
+    public void resume(StoredGraph stored) {
+        for (int slot = 0; slot < stored.slots().count(); slot++) {
+            Object object = stored.slots().objects[slot];
+            long length = object == null ? 0 : stored.bodyLength(slot);
+            if (object == null || length < MIN_UNCHANGED_BYTES || length > EditHistory.MAX_BYTES) {
+                continue;
+            }
+            Serializer serializer = Serializers.of(object);
+            if (EditWriter.supports(serializer)
+                    && !StoredKey.isLogged(object)
+                    && serializer.descriptor().equals(stored.typeOf(slot).descriptor)) {
+                long number = stored.slots().number(slot);
+                History history = serializer instanceof SaveableSerializer
+                        ? resumeFields(object, number, serializer, stored.body(slot))
+                        : resumeElements(object, number, serializer, stored.body(slot));
+                put(history);
+            }
+        }
+    }
+
+    private History resumeFields(Object object, long number, Serializer serializer, byte[] body) {
+        FieldHistory history = new FieldHistory(number, serializer.descriptor());
+        FieldValues fields = read(object, serializer);
+        boolean same = table.trial().test(to -> {
+            history.writeAll(fields, to);
+            return Arrays.equals(to.bytes(), 0, to.length(), body, 0, body.length);
+        });
+        fields.release();
+        history.reset(same ? history.count : History.NONE);
+        return history;
+    }
+
+    /**
+     * Creates the history of a recovered collection. Its first change is found by comparison, since the recovered order
+     * may differ from the stored order.
+     */
+    private History resumeElements(Object collection, long number, Serializer serializer, byte[] body) {
+        EditHistory history = new EditHistory(number, PieceTable.firstRevision(body));
+        history.measured(body.length);
+        if (isWorthACopy(collection)) {
+            history.keep(new PieceTable(body, serializer.descriptor(), scan));
+        }
+        history.reset(history.count);
+        return history;
+    }
+
+    /** As {@link ObjectTable#fileWritten}. */
+    public void fileWritten(boolean logBuildsOnIt) {
+        ofFile.forEach(each -> each.fileWritten(logBuildsOnIt));
+        ofFile = List.of();
+    }
+}

@@ -1,0 +1,160 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.EditEntries;
+import dev.reknit.runtime.encoding.stored.PieceTable;
+import dev.reknit.runtime.encoding.stored.RecordOutput;
+import dev.reknit.runtime.state.collections.SpliceRecorder;
+import java.lang.ref.SoftReference;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The history of a collection or array: its recent edits, and an encoded copy to compare it with.
+ *
+ * <p>The copy is only brought up to date for a comparison. When the edits that the copy lacks are longer than the
+ * collection, both the copy and those edits are dropped; writing the whole collection after that at most doubles the
+ * bytes written.
+ */
+final class EditHistory extends History {
+    /**
+     * The maximum length of a body that is compared. A comparison holds several copies of the body, each in one array.
+     */
+    static final int MAX_BYTES = (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 16);
+
+    private static final byte[] NO_BYTES = {};
+    private static final int[] NO_STARTS = {};
+
+    /** Records the changes since the newest revision; null if they must be found by comparison. */
+    @Nullable
+    SpliceRecorder recorder;
+
+    private final int firstRevision;
+
+    /** The retained edits, each preceded by its length. */
+    private byte[] edits = NO_BYTES;
+
+    private int[] starts = NO_STARTS;
+    private int retained;
+    private int end;
+
+    private @Nullable SoftReference<PieceTable> copy;
+    private long copyRevision;
+
+    /** The length of the body when it was last encoded whole, and the recorder's size at that time. */
+    private long length;
+
+    private int size;
+
+    EditHistory(long number, int firstRevision) {
+        super(number);
+        this.firstRevision = firstRevision;
+    }
+
+    /** Returns the number by which entries refer to the newest revision. */
+    int revision() {
+        return firstRevision + (int) count;
+    }
+
+    /** Notes the length of the body. */
+    void measured(long bytes) {
+        length = bytes;
+        size = recorder == null ? 0 : recorder.size();
+    }
+
+    private int estimatedLength() {
+        double growth = recorder == null || size == 0 ? 1 : (double) recorder.size() / size;
+        return (int) Math.min(MAX_BYTES, length * growth);
+    }
+
+    /** Keeps a copy of the newest revision. */
+    void keep(PieceTable contents) {
+        copy = new SoftReference<>(contents);
+        copyRevision = count;
+    }
+
+    /** Returns the newest revision; null if there is no copy. */
+    @Nullable
+    PieceTable updateCopy() {
+        PieceTable contents = copy == null ? null : copy.get();
+        for (; contents != null && copyRevision < count; copyRevision++) {
+            ByteInput in = new ByteInput(edits, start(copyRevision), end);
+            int from = in.skip(in.count());
+            contents.apply(Arrays.copyOfRange(edits, from, in.at), null);
+        }
+        return contents;
+    }
+
+    /** Adds an edit, given as a range of bytes that starts with its length. */
+    void add(byte[] bytes, int from, int to) {
+        int added = to - from;
+        int limit = estimatedLength();
+        if (added > limit) {
+            dropBefore(count);
+            copy = null;
+            count++;
+            return;
+        }
+        if (added > edits.length - end) {
+            ensureCapacity(added, limit);
+        }
+        if (retained == starts.length) {
+            starts = Arrays.copyOf(starts, 2 * retained + 2);
+        }
+        System.arraycopy(bytes, from, edits, end, added);
+        starts[retained++] = end;
+        end += added;
+        count++;
+    }
+
+    private void ensureCapacity(int added, int limit) {
+        long needed = Math.min(Math.min(base(true), base(false)), copy == null ? count : copyRevision);
+        long first = Math.max(needed, count - retained);
+        if (end - start(first) > limit) {
+            while (end - start(first) > limit / 2) {
+                first++;
+            }
+        }
+        dropBefore(first);
+        int capacity = (end + added) * 3 / 2;
+        if (capacity > edits.length || capacity < edits.length / 8) {
+            edits = Arrays.copyOf(edits, capacity);
+        }
+    }
+
+    private void dropBefore(long revision) {
+        int from = start(revision);
+        int kept = (int) (count - revision);
+        for (int i = 0; i < kept; i++) {
+            starts[i] = starts[retained - kept + i] - from;
+        }
+        retained = kept;
+        end -= from;
+        System.arraycopy(edits, from, edits, 0, end);
+        if (copyRevision < revision) {
+            copy = null;
+        }
+    }
+
+    /** Returns the offset of the edit that applies to a retained revision. */
+    private int start(long revision) {
+        return revision == count ? end : starts[retained - (int) (count - revision)];
+    }
+
+    /**
+     * Writes the edits that a reader may lack. Returns false if some of them were dropped, or if they exceed half the
+     * length of the body.
+     */
+    boolean writeMissing(boolean forFile, RecordOutput output) {
+        long base = base(forFile);
+        if (base < count - retained || end - start(base) > estimatedLength() / 2) {
+            return false;
+        }
+        if (base < count) {
+            EditEntries.begin(number, EditEntries.EDITS, firstRevision + (int) base, output);
+            output.writer().putBytes(edits, start(base), end - start(base));
+            output.end();
+        }
+        return true;
+    }
+}

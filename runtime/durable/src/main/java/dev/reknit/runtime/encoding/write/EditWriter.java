@@ -1,0 +1,322 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.jdk.BitSetSerializer;
+import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
+import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.EditEntries;
+import dev.reknit.runtime.encoding.stored.ElementBlock;
+import dev.reknit.runtime.encoding.stored.PieceTable;
+import dev.reknit.runtime.encoding.stored.RecordOutput;
+import dev.reknit.runtime.encoding.stored.Refusal;
+import dev.reknit.runtime.encoding.types.ArraySerializer;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.collections.SpliceRecorder;
+import dev.reknit.runtime.state.collections.StoredKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the collections, arrays and woven objects of one {@link GraphEncoding}: by their changes if their {@link
+ * History} allows it, otherwise whole.
+ */
+public final class EditWriter {
+    /** The encoded size below which a collection is always written whole, since an edit would hardly be smaller. */
+    private static final int MIN_COLLECTION_BYTES = 64;
+
+    private static final int MIN_OBJECT_BYTES = 256;
+
+    /**
+     * The size from which a collection gets a recorder immediately. A smaller collection gets a recorder when it is
+     * first compared.
+     */
+    private static final int MIN_RECORDED = 32;
+
+    private final EditHistories histories;
+    private final RecordOutput output;
+    private final StateWriter to;
+    private final InstanceLock lock;
+    private final EditFinder finder;
+    private final boolean forFile;
+    private long encoding;
+    private final List<History> written = new ArrayList<>();
+    private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
+
+    public EditWriter(
+            EditHistories histories, RecordOutput output, StateWriter to, InstanceLock lock, boolean forFile) {
+        this.histories = histories;
+        this.output = output;
+        this.to = to;
+        this.lock = lock;
+        this.finder = new EditFinder(to, lock);
+        this.forFile = forFile;
+        this.encoding = histories.nextEncoding();
+        if (forFile) {
+            histories.ofFile = written;
+        }
+    }
+
+    public static boolean supports(Serializer serializer) {
+        return serializer instanceof SaveableSerializer
+                || serializer instanceof ElementsSerializer
+                || serializer instanceof EntriesSerializer
+                || serializer instanceof ArraySerializer
+                || serializer instanceof BitSetSerializer;
+    }
+
+    /** Returns whether this encoding has all changes of an object already. */
+    public boolean hasWritten(long number) {
+        History history = written.isEmpty() ? null : histories.get(number);
+        return history != null && history.encoding == encoding;
+    }
+
+    /** Returns the objects that were not written whole, each with its body if that was encoded for a comparison. */
+    public Map<Object, byte @Nullable []> edited() {
+        return edited;
+    }
+
+    public void restart() {
+        encoding = histories.nextEncoding();
+        written.clear();
+        if (!edited.isEmpty()) {
+            edited.clear();
+        }
+    }
+
+    public void logged() {
+        for (int i = 0; i < written.size(); i++) {
+            written.get(i).logged();
+        }
+    }
+
+    /** Discards the edits of this encoding, so that later encodings do not repeat them. */
+    public void discard() {
+        written.forEach(each -> histories.forget(each.number));
+    }
+
+    /**
+     * Writes an object. If writing throws, the object is left without a history.
+     *
+     * @param isSaved whether the readers of this encoding already have a revision of the object
+     */
+    public void write(Object object, long number, Serializer serializer, boolean isSaved) {
+        History before = isSaved ? histories.get(number) : histories.previous(number);
+        History after = null;
+        try {
+            after = serializer instanceof SaveableSerializer
+                    ? writeObject(object, number, serializer, isSaved, (FieldHistory) before)
+                    : writeCollection(object, number, serializer, isSaved, (EditHistory) before);
+        } finally {
+            if (after == null) {
+                histories.forget(number);
+            }
+        }
+        if (after != null) {
+            histories.put(after);
+            after.encoding = encoding;
+            after.encoded(forFile);
+            written.add(after);
+        }
+    }
+
+    /**
+     * Writes some elements of a saved array. Returns false if the array must be {@linkplain #write compared} instead.
+     * That is always so for a checkpoint file, since the comparison finds the writes that no barrier has seen.
+     */
+    public boolean writeElements(Object array, long number, Collection<?> indexes) {
+        if (forFile || !(histories.get(number) instanceof EditHistory history)) {
+            return false;
+        }
+        int[] sorted = new int[indexes.size()];
+        int count = 0;
+        for (Object each : indexes) {
+            sorted[count++] = (Integer) each;
+        }
+        Arrays.sort(sorted);
+        written.add(history);
+        finder.addElements(array, to.formOf(array.getClass()).descriptor().contents(), sorted, history);
+        try {
+            PieceTable unused = history.updateCopy(); // The next checkpoint needs the updated copy.
+        } catch (StateReadException tooDeeplyNested) {
+            histories.forget(number);
+            return false;
+        }
+        history.encoded(false);
+        return history.writeMissing(false, output);
+    }
+
+    // ---- woven objects
+
+    private @Nullable History writeObject(
+            Object object, long number, Serializer serializer, boolean isSaved, @Nullable FieldHistory before) {
+        int from = to.length();
+        if (before == null) {
+            output.begin(number, to.classOf(serializer));
+            serializer.write(object, to);
+            if (output.bodyLength() <= (isSaved ? MIN_OBJECT_BYTES : EditHistories.MIN_UNCHANGED_BYTES)) {
+                output.end();
+                return null;
+            }
+            to.cutTo(from);
+        }
+        FieldHistory history = before == null ? new FieldHistory(number, serializer.descriptor()) : before;
+        FieldValues values = histories.read(object, serializer);
+        try {
+            if (isSaved && history.base(forFile) != History.NONE) {
+                writeFields(history, values);
+                edited.put(object, null);
+            } else {
+                output.begin(number, to.classOf(serializer));
+                history.writeAll(values, to);
+                output.end();
+            }
+        } finally {
+            values.release();
+        }
+        return history;
+    }
+
+    private void writeFields(FieldHistory history, FieldValues values) {
+        int from = to.length();
+        output.begin(history.number, DescriptorTable.CHANGES);
+        to.putByte(EditEntries.FIELDS);
+        history.writeChanged(history.base(forFile), values, to);
+        if (output.bodyLength() > 1) {
+            output.end();
+        } else {
+            to.cutTo(from);
+        }
+    }
+
+    // ---- collections and arrays
+
+    private @Nullable History writeCollection(
+            Object collection, long number, Serializer serializer, boolean isSaved, @Nullable EditHistory history) {
+        if (history == null) {
+            return writeFirst(collection, number, serializer, isSaved);
+        }
+        if (finder.addRecorded(collection, serializer, history)) {
+            if (isSaved && history.writeMissing(forFile, output)) {
+                edited.put(collection, null);
+                return history;
+            }
+            return writeRecordedWhole(collection, serializer, history);
+        }
+        PieceTable contents = compare(collection, serializer, history);
+        if (contents == null) {
+            return writeFirst(collection, number, serializer, isSaved);
+        }
+        if (isSaved && history.writeMissing(forFile, output)) {
+            edited.put(collection, contents.body());
+            return history;
+        }
+        writeWhole(number, serializer, contents);
+        return nameRevision(history, contents.length());
+    }
+
+    /**
+     * Adds the changes that a comparison finds, and returns the new body; null if there is no earlier revision to
+     * compare with.
+     */
+    private @Nullable PieceTable compare(Object collection, Serializer serializer, EditHistory history) {
+        int from = to.length();
+        try {
+            PieceTable before = history.updateCopy();
+            if (before == null) {
+                return null;
+            }
+            // Attach the recorder before reading the elements, so that a concurrent change by another thread
+            // invalidates the recorder.
+            history.recorder = SpliceRecorder.attach(collection, 0, lock);
+            byte[] body = output.aside(() -> serializer.write(collection, to));
+            if (body.length > EditHistory.MAX_BYTES) {
+                return null;
+            }
+            PieceTable contents = new PieceTable(body, serializer.descriptor(), histories.scan);
+            ElementBlock unused = contents.flatten();
+            finder.addDifference(before, contents, history);
+            return contents;
+        } catch (StateReadException | Refusal unfit) {
+            // The collection is too deeply nested to index, or too long for one array. If the cause is anything else,
+            // writing the collection whole throws the exception again.
+            to.cutTo(from);
+            return null;
+        }
+    }
+
+    private @Nullable History writeFirst(Object collection, long number, Serializer serializer, boolean isSaved) {
+        SpliceRecorder recorder = SpliceRecorder.attach(collection, MIN_RECORDED, lock);
+        boolean byKey = !isSaved && StoredKey.isLogged(collection);
+        int minBytes = isSaved ? MIN_COLLECTION_BYTES : EditHistories.MIN_UNCHANGED_BYTES;
+        output.begin(number, to.classOf(serializer));
+        if (isSaved || (!byKey && histories.isWorthACopy(collection))) {
+            output.copyUpTo(EditHistory.MAX_BYTES);
+        }
+        serializer.write(collection, to);
+        long length = output.bodyLength();
+        byte[] body = output.takeCopy(minBytes);
+        output.end();
+        if (byKey || length < minBytes) {
+            if (recorder != null) {
+                SpliceRecorder.distrust(collection);
+            }
+            return null;
+        }
+        EditHistory history = new EditHistory(
+                number, body == null ? ThreadLocalRandom.current().nextInt() : PieceTable.firstRevision(body));
+        history.recorder = recorder;
+        if (body == null) {
+            return nameRevision(history, length);
+        }
+        history.measured(length);
+        history.keep(new PieceTable(body, serializer.descriptor(), histories.scan));
+        return history;
+    }
+
+    private @Nullable History writeRecordedWhole(Object collection, Serializer serializer, EditHistory history) {
+        output.begin(history.number, to.classOf(serializer));
+        serializer.write(collection, to);
+        long length = output.bodyLength();
+        output.end();
+        boolean unchanged = Objects.requireNonNull(history.recorder).isComplete(collection, lock);
+        return unchanged ? nameRevision(history, length) : null;
+    }
+
+    private void writeWhole(long number, Serializer serializer, PieceTable contents) {
+        output.begin(number, to.classOf(serializer));
+        int from = 0;
+        for (int end : contents.cuts()) {
+            if (from > 0) {
+                to.between();
+            }
+            to.putBytes(contents.body(), from, end - from);
+            from = end;
+        }
+        output.end();
+    }
+
+    /**
+     * Writes the revision after the whole collection, so that the journal can continue with edits regardless of the
+     * checkpoint file.
+     */
+    private @Nullable History nameRevision(EditHistory history, long length) {
+        if (length < MIN_COLLECTION_BYTES) {
+            return null;
+        }
+        history.measured(length);
+        EditEntries.writeRevision(history.number, history.revision(), output);
+        return history;
+    }
+}

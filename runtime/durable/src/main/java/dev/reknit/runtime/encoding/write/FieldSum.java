@@ -1,0 +1,125 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.WrittenHash;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sums the hashes of the fields that a woven object would save, for {@link WrittenHash}. The object's own code reads
+ * fields several times as fast as reflection.
+ */
+public final class FieldSum extends StateWriter {
+    private static final @Nullable Object[] NONE = {};
+
+    private final WrittenHash values;
+
+    /** The instance for the objects that these fields refer to; created on first use. */
+    private @Nullable FieldSum inner;
+
+    private boolean busy;
+    private long sum;
+    private int depth;
+
+    /** The old values of the reference fields, in the range from {@code from} to {@code to}. */
+    private @Nullable Object[] before = NONE;
+
+    private int from;
+    private int to;
+
+    public FieldSum(WrittenHash values, ObjectTable table) {
+        super(table.classes(), table);
+        this.values = values;
+    }
+
+    /** Returns the sum over all fields of an object. */
+    public long ofAll(Saveable object, int howDeep) {
+        if (busy) {
+            FieldSum next = inner;
+            if (next == null) {
+                next = new FieldSum(values, values.table());
+                inner = next;
+            }
+            return next.ofAll(object, howDeep);
+        }
+        begin(howDeep);
+        try {
+            object.reknit$saveFinal(this);
+            object.reknit$save(this);
+            return sum;
+        } finally {
+            busy = false;
+        }
+    }
+
+    /** Returns the sum over the non-final fields, given their old values as in {@link WrittenHash#fields}. */
+    public long ofChanging(Saveable object, int howDeep, @Nullable Object[] old, int first, int end) {
+        begin(howDeep);
+        if (first < end) {
+            before = old;
+            from = first;
+            to = end;
+        }
+        try {
+            object.reknit$save(this);
+            return sum;
+        } finally {
+            busy = false;
+            if (first < end) {
+                before = NONE;
+                to = 0;
+            }
+        }
+    }
+
+    private void begin(int howDeep) {
+        busy = true;
+        sum = 0;
+        depth = howDeep;
+    }
+
+    @Override
+    public void putByte(byte value) {
+        putLong(value);
+    }
+
+    @Override
+    public void putShort(short value) {
+        putLong(value);
+    }
+
+    @Override
+    public void putChar(char value) {
+        putLong(value);
+    }
+
+    @Override
+    public void putLong(long value) {
+        sum += WrittenHash.spread(value);
+    }
+
+    @Override
+    public void putFloat(float value) {
+        putDouble(value);
+    }
+
+    @Override
+    public void putDouble(double value) {
+        putLong(Double.doubleToLongBits(value));
+    }
+
+    @Override
+    public void putReference(@Nullable Object value) {
+        putLong(value != null && wasThere(value) ? values.ofOld(value) : values.of(value, depth));
+    }
+
+    private boolean wasThere(Object value) {
+        for (int i = from; i < to; i++) {
+            if (before[i] == value) {
+                return WrittenHash.keepsIdentity(value);
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,72 @@
+package dev.reknit.runtime.encoding.write;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps object numbers to fingerprints of their saved contents. Pages are allocated on demand, and released when they
+ * become empty. Not thread-safe.
+ */
+public final class Fingerprints {
+    private static final int PAGE_BITS = 6;
+    private static final int PAGE = 1 << PAGE_BITS;
+    private static final int NONE = 0;
+    private static final int[] EMPTY = new int[PAGE];
+
+    private int[] @Nullable [] pages = new int[1] @Nullable [];
+    private long count;
+
+    /** Returns the number of objects that have a fingerprint. */
+    public long count() {
+        return count;
+    }
+
+    public boolean has(long number) {
+        return page(number)[place(number)] != NONE;
+    }
+
+    /** Returns whether an object has the given fingerprint. */
+    public boolean is(long number, long print) {
+        return page(number)[place(number)] == folded(print);
+    }
+
+    public void put(long number, long print) {
+        int at = Math.toIntExact(number >>> PAGE_BITS);
+        if (at >= pages.length) {
+            pages = Arrays.copyOf(pages, Math.max(at + 1, pages.length * 2));
+        }
+        int[] page = pages[at];
+        if (page == null) {
+            page = new int[PAGE];
+            pages[at] = page;
+        }
+        count += page[place(number)] == NONE ? 1 : 0;
+        page[place(number)] = folded(print);
+    }
+
+    public void remove(long number) {
+        if (has(number)) {
+            int[] page = page(number);
+            page[place(number)] = NONE;
+            count--;
+            if (Arrays.equals(page, EMPTY)) {
+                pages[(int) (number >>> PAGE_BITS)] = null;
+            }
+        }
+    }
+
+    private int[] page(long number) {
+        long at = number >>> PAGE_BITS;
+        int[] page = at < pages.length ? pages[(int) at] : null;
+        return page == null ? EMPTY : page;
+    }
+
+    private static int place(long number) {
+        return (int) number & (PAGE - 1);
+    }
+
+    private static int folded(long print) {
+        int half = Long.hashCode(print);
+        return half == NONE ? 1 : half;
+    }
+}

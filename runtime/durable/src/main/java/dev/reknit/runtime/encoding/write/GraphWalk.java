@@ -1,0 +1,89 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Visits each object of a graph once, without entering other durable objects. The caller holds the graph's lock. */
+public final class GraphWalk {
+    private final ObjectTable table;
+    private final Object root;
+    private final Deque<Object> ahead = new ArrayDeque<>();
+    private final NumberSet numbered = new NumberSet();
+    private final Set<Object> others = Collections.newSetFromMap(new IdentityHashMap<>(0));
+    private final Consumer<Object> meet = this::meet;
+
+    private boolean incomplete;
+    private boolean metUnnumbered;
+
+    public GraphWalk(ObjectTable table, Object root) {
+        this.table = table;
+        this.root = root;
+        meet(root);
+    }
+
+    public boolean isDone() {
+        return ahead.isEmpty();
+    }
+
+    /** Returns the object that {@link #read} visits next. */
+    public Object next() {
+        return ahead.element();
+    }
+
+    /**
+     * Visits the next object, and queues the objects that it refers to.
+     *
+     * @return whether the table's {@linkplain ObjectTable#trial trial encoding} now holds the object; false if the
+     *     object was skipped as a leaf, or cannot be saved
+     */
+    public boolean read() {
+        Object object = ahead.remove();
+        metUnnumbered = false;
+        if (object != root && !mayLeadOn(object)) {
+            return false;
+        }
+        boolean read = table.trial().write(object, meet);
+        incomplete |= !read;
+        return read;
+    }
+
+    /** Returns whether an object could not be read, so that the walk may have missed others. */
+    public boolean isIncomplete() {
+        return incomplete;
+    }
+
+    public boolean hasMet(long number) {
+        return numbered.has(number);
+    }
+
+    /** Returns whether the object that was read last refers to a tracked one without a number. */
+    public boolean metUnnumbered() {
+        return metUnnumbered;
+    }
+
+    private static boolean mayLeadOn(Object object) {
+        return object.getClass().isArray()
+                ? object instanceof Object[]
+                : !(SaveableSerializer.listener(object) instanceof StateOwner);
+    }
+
+    private void meet(Object object) {
+        long number = table.number(object);
+        if (number == 0) {
+            metUnnumbered |= table.reportsWrites(object) && !SaveableSerializer.isOwner(object);
+            if (others.add(object)) {
+                ahead.add(object);
+            }
+        } else if (!numbered.has(number)) {
+            numbered.add(number);
+            ahead.add(object);
+        }
+    }
+}

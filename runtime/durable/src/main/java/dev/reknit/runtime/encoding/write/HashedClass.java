@@ -1,0 +1,71 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.Ephemeral;
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.WrittenHash;
+import dev.reknit.runtime.encoding.types.Codecs;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.Tracked;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+
+/**
+ * The properties of a class that {@link WrittenHash} needs. They are cached, because checking an object against several
+ * interfaces takes longer than reading its fields.
+ */
+public final class HashedClass {
+    private static final ClassValue<HashedClass> OF = new ClassValue<>() {
+        @Override
+        protected HashedClass computeValue(Class<?> type) {
+            return new HashedClass(type);
+        }
+    };
+
+    private final Class<?> type;
+
+    public final boolean isWoven;
+    public final boolean isMarked;
+    public final boolean hasLock;
+
+    /** The saved fields of a record. Empty for other classes, and for records in closed packages. */
+    public final Field[] components;
+
+    private HashedClass(Class<?> type) {
+        this.type = type;
+        isWoven = Saveable.class.isAssignableFrom(type);
+        isMarked = Marked.class.isAssignableFrom(type);
+        hasLock = Tracked.class.isAssignableFrom(type);
+        components = type.isRecord() ? components(type) : new Field[0];
+    }
+
+    public static HashedClass of(Object object) {
+        return OF.get(object.getClass());
+    }
+
+    public boolean isOf(Object object) {
+        return object.getClass() == type;
+    }
+
+    /**
+     * Returns the saved fields of a record. Returns no fields for a record with a codec, since a codec need not restore
+     * every component.
+     */
+    private static Field[] components(Class<?> type) {
+        try {
+            if (Codecs.of(type) != null) {
+                return new Field[0];
+            }
+            OpenPackages.share(type);
+            Field[] saved = Arrays.stream(type.getDeclaredFields())
+                    .filter(each ->
+                            !Modifier.isStatic(each.getModifiers()) && !each.isAnnotationPresent(Ephemeral.class))
+                    .toArray(Field[]::new);
+            Field.setAccessible(saved, true);
+            return saved;
+        } catch (RuntimeException | LinkageError closed) {
+            return new Field[0];
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.runtime.encoding.ObjectTable;
+
+/**
+ * The revisions of one object that is saved by its changes. Guarded by the graph's lock.
+ *
+ * <p>Each encoding that finds a change adds a revision, <em>whether or not it is committed</em>; a rollback is just a
+ * later change. So the history never branches, and every state that a reader can have is one of its revisions. An
+ * encoding carries all changes since the revision that its readers are known to have. Discarding a history is always
+ * correct, because the object is then written whole.
+ */
+abstract sealed class History permits EditHistory, FieldHistory {
+    static final long NONE = -1;
+
+    /** The number of the object. */
+    public final long number;
+
+    /** The number of the encoding that last wrote all changes of the object. */
+    long encoding;
+
+    /** The newest revision, counted from 0. */
+    long count;
+
+    /** The revision that was encoded last for the log. */
+    private long toLog = NONE;
+
+    private long toFile = NONE;
+
+    /**
+     * The revision that readers already have when they read the next encoding for the log. The next field is the
+     * equivalent for checkpoint files.
+     */
+    private long inLog = NONE;
+
+    private long inFile = NONE;
+
+    History(long number) {
+        this.number = number;
+    }
+
+    /** Returns the revision that an encoding builds on, or {@link #NONE}. */
+    final long base(boolean forFile) {
+        return forFile ? inFile : inLog;
+    }
+
+    final void encoded(boolean forFile) {
+        if (forFile) {
+            toFile = count;
+        } else {
+            toLog = count;
+        }
+    }
+
+    final void logged() {
+        inLog = Math.max(inLog, toLog);
+    }
+
+    /** As {@link ObjectTable#fileWritten}. */
+    final void fileWritten(boolean logBuildsOnIt) {
+        inFile = toFile;
+        if (logBuildsOnIt) {
+            inLog = Math.max(inLog, toFile);
+        }
+    }
+
+    /** Declares the revision that all readers have, or {@link #NONE}. */
+    final void reset(long revision) {
+        toLog = revision;
+        toFile = revision;
+        inLog = revision;
+        inFile = revision;
+    }
+}

@@ -1,0 +1,189 @@
+package dev.reknit.runtime.encoding.write;
+
+import java.lang.ref.WeakReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps objects that have no number field to their number and their <i>fingerprint</i>, a hash of their contents at the
+ * last comparison. Not thread-safe.
+ *
+ * <p>Objects are stored in insertion order, with a separate index by identity hash. They are held strongly until
+ * {@link #letGo} is called: creating weak references takes time, so that is done when no call is waiting.
+ */
+public final class IdentityTable {
+    private static final int MIN_BITS = 4;
+
+    // Shared initial arrays. Most states have no untracked part, so real arrays are allocated only for the first entry.
+    private static final long[] NO_INDEX = new long[2];
+    private static final long[] NO_LONGS = {};
+    private static final @Nullable Object[] NO_OBJECTS = {};
+
+    /**
+     * Spreads a hash into the upper bits, which select the bucket: 2^32 divided by the golden ratio (Knuth, The Art of
+     * Computer Programming, 6.4).
+     */
+    private static final int SPREAD = 0x9E3779B9;
+
+    /**
+     * An open-addressing index. An entry has the hash in its upper half and the position plus one in its lower half; 0
+     * is an empty bucket. The upper bits select the bucket, so a resize fills the new index sequentially.
+     */
+    private long[] index = NO_INDEX;
+
+    /** The right shift that turns a hash into a bucket. */
+    private int shift = Integer.SIZE - 1;
+
+    /**
+     * The objects, in insertion order. The first {@link #let} entries are weak {@link Known} references, and the others
+     * are the objects themselves. The length of this array is the capacity of the index.
+     */
+    private @Nullable Object[] objects = NO_OBJECTS;
+
+    private long[] numbers = NO_LONGS;
+    private long[] fingerprints = NO_LONGS;
+    private int count;
+
+    /** The number of entries that are held weakly. */
+    private int let;
+
+    private static final class Known extends WeakReference<Object> {
+        Known(Object object) {
+            super(object);
+        }
+    }
+
+    /** Returns the number of an object, or 0 if it has none. */
+    public long find(Object object) {
+        int place = count == 0 ? -1 : place(object);
+        return place < 0 ? 0 : numbers[place];
+    }
+
+    /** Returns the position of an object, or -1 if it is absent. */
+    public int place(Object object) {
+        int hash = hash(object);
+        for (int at = hash >>> shift; index[at] != 0; at = at + 1 & index.length - 1) {
+            if ((int) (index[at] >>> Integer.SIZE) == hash) {
+                int place = (int) index[at] - 1;
+                if (isAt(object, place)) {
+                    return place;
+                }
+            }
+        }
+        return -1;
+    }
+
+    private boolean isAt(Object object, int place) {
+        Object there = objects[place];
+        return there == object || (there instanceof Known known && known.refersTo(object));
+    }
+
+    /** Assigns a number to an object that has none. */
+    public void put(Object object, long number) {
+        if (count == objects.length) {
+            ensureCapacity();
+        }
+        objects[count] = object;
+        numbers[count] = number;
+        fingerprints[count] = 0;
+        count++;
+        note(hash(object), count);
+    }
+
+    private void note(int hash, int placeAfter) {
+        int at = hash >>> shift;
+        while (index[at] != 0) {
+            at = at + 1 & index.length - 1;
+        }
+        index[at] = (long) hash << Integer.SIZE | placeAfter;
+    }
+
+    private static int hash(Object object) {
+        return System.identityHashCode(object) * SPREAD;
+    }
+
+    /** Returns the maximum number of entries for an index of a given length. */
+    private static int most(int length) {
+        return length / 4 * 3;
+    }
+
+    /** Returns the number of positions, including those of collected objects. */
+    public int places() {
+        return count;
+    }
+
+    /** Returns the object at a position, or null if it was collected. */
+    public @Nullable Object at(int place) {
+        Object there = objects[place];
+        return there instanceof Known known ? known.get() : there;
+    }
+
+    /** Returns the fingerprint of the object at a position, or 0 if it has none. */
+    public long print(int place) {
+        return fingerprints[place];
+    }
+
+    public void print(int place, long now) {
+        fingerprints[place] = now;
+    }
+
+    /** Returns whether the object at a position has not been collected. */
+    private boolean isThere(int place) {
+        return !(objects[place] instanceof Known known) || !known.refersTo(null);
+    }
+
+    /**
+     * Removes the collected objects, and grows the table to hold at least 50% more entries than remain.
+     *
+     * @throws OutOfMemoryError if the arrays cannot be allocated; the table is then unchanged
+     */
+    private void ensureCapacity() {
+        int[] placesAfter = new int[count];
+        int retained = 0;
+        int retainedLet = 0;
+        for (int i = 0; i < count; i++) {
+            if (isThere(i)) {
+                placesAfter[i] = ++retained;
+                retainedLet = i < let ? retained : retainedLet;
+            }
+        }
+        int bits = Math.max(MIN_BITS, 1 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(retained, 1) - 1));
+        long[] oldIndex = index;
+        long[] newIndex = new long[1 << bits];
+        @Nullable Object[] newObjects = new @Nullable Object[most(newIndex.length)];
+        long[] newNumbers = new long[newObjects.length];
+        long[] newFingerprints = new long[newObjects.length];
+        for (int i = 0; i < count; i++) {
+            if (placesAfter[i] != 0) {
+                newObjects[placesAfter[i] - 1] = objects[i];
+                newNumbers[placesAfter[i] - 1] = numbers[i];
+                newFingerprints[placesAfter[i] - 1] = fingerprints[i];
+            }
+        }
+        index = newIndex;
+        shift = Integer.SIZE - bits;
+        objects = newObjects;
+        numbers = newNumbers;
+        fingerprints = newFingerprints;
+        count = retained;
+        let = retainedLet;
+        for (long each : oldIndex) {
+            if (each != 0 && placesAfter[(int) each - 1] != 0) {
+                note((int) (each >>> Integer.SIZE), placesAfter[(int) each - 1]);
+            }
+        }
+    }
+
+    /**
+     * Replaces up to the given number of strong references with weak ones.
+     *
+     * @return whether strong references remain
+     */
+    public boolean letGo(int most) {
+        int end = (int) Math.min(count, (long) let + most);
+        while (let < end) {
+            objects[let] = new Known(objects[let]);
+            let++;
+        }
+        return let < count;
+    }
+}

@@ -1,0 +1,154 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.runtime.encoding.Keys;
+import dev.reknit.runtime.encoding.SecondLook;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.stored.EditEntries;
+import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.state.collections.StoredKey;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changed keys of a map, or elements of a set, that an encoding writes. Guarded by the graph's lock.
+ *
+ * <p>If equal keys may be encoded as different bytes, the entry names the key objects that the collection actually
+ * holds, and records a removal for each logged key that is encoded differently. For every key that a call removes, the
+ * undo log has the key object that the collection held.
+ *
+ * <p>A concurrent writer may temporarily hide any key while it moves the collection's entries. All keys are therefore
+ * looked up again later, as {@link SecondLook} does for whole objects.
+ */
+public final class WrittenKeys {
+    private static final Object ABSENT = new Object();
+
+    private static final @Nullable Object[] NONE = {};
+
+    private Object collection = ABSENT;
+    private @Nullable Object[] keys = NONE;
+
+    /** The value of each key. */
+    private @Nullable Object[] found = NONE;
+
+    /**
+     * For each key, the equal key object that the collection holds. This is the {@link #keys} array itself if equal
+     * keys have the same bytes.
+     */
+    private @Nullable Object[] stored = NONE;
+
+    private void findAll(boolean byBytes) {
+        stored = byBytes ? keys : keys.clone();
+        for (int i = 0; i < found.length; i++) {
+            found[i] = find(keys[i]);
+            if (!byBytes && found[i] != ABSENT) {
+                stored[i] = StoredKey.in(collection, keys[i]);
+            }
+        }
+    }
+
+    /**
+     * Looks up the current entries for the given keys. Returns false if the changes of the collection cannot be written
+     * key by key.
+     *
+     * @param tokens the keys, as returned by {@link Keys#token}
+     * @param allowsStoredKeys whether the readers support {@link EditEntries#STORED_KEYS}
+     */
+    public boolean lookUp(Object collection, Collection<?> tokens, boolean allowsStoredKeys) {
+        this.collection = collection;
+        if (keys.length != tokens.size()) {
+            keys = new @Nullable Object[tokens.size()];
+            found = new @Nullable Object[keys.length];
+        }
+        @Nullable Object[] all = tokens.toArray(keys);
+        boolean byBytes = true;
+        for (int i = 0; i < all.length; i++) {
+            all[i] = Keys.ofToken(all[i]);
+            byBytes &= Keys.isFoundByBytes(collection, all[i]);
+        }
+        if (!byBytes && !(allowsStoredKeys && StoredKey.isLogged(collection))) {
+            return false;
+        }
+        try {
+            findAll(byBytes);
+            return true;
+        } catch (RuntimeException rejectedKey) {
+            return false;
+        }
+    }
+
+    private @Nullable Object find(@Nullable Object key) {
+        if (collection instanceof Map<?, ?> map) {
+            Object value = map.get(key);
+            return value != null || map.containsKey(key) ? value : ABSENT;
+        }
+        return ((Collection<?>) collection).contains(key) ? null : ABSENT;
+    }
+
+    /** Writes the entries, removals first: a map that never exceeds its former size is restored in the same order. */
+    public void write(StateWriter to, TrialEncoding trial) {
+        if (stored != keys) {
+            to.putByte(EditEntries.STORED_KEYS);
+        }
+        for (int i = 0; i < keys.length; i++) {
+            if (found[i] == ABSENT || (stored[i] != keys[i] && !Keys.haveSameBytes(keys[i], stored[i]))) {
+                writeRemoval(keys[i], to, trial);
+            }
+        }
+        Set<@Nullable Object> put =
+                stored == keys || keys.length == 1 ? null : Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int i = 0; i < keys.length; i++) {
+            if (found[i] != ABSENT && (put == null || put.add(stored[i]))) {
+                to.between();
+                to.putBoolean(true);
+                to.putReference(stored[i]);
+                if (collection instanceof Map) {
+                    to.putReference(found[i]);
+                }
+            }
+        }
+    }
+
+    /**
+     * Writes a removal without saving the key object. Skips a key that is unsavable or unnumbered, since no reader has
+     * it.
+     */
+    private static void writeRemoval(@Nullable Object key, StateWriter to, TrialEncoding trial) {
+        boolean mayBeSaved = trial.test(scratch -> {
+            scratch.putReference(key);
+            return scratch.bytes()[0] != Tag.OBJECT || scratch.bytes()[1] != 0;
+        });
+        if (mayBeSaved) {
+            to.between();
+            to.putBoolean(false);
+            trial.copyTo(to);
+        }
+    }
+
+    /**
+     * Passes each key whose value has changed since the lookup to a consumer, and then releases all keys and values.
+     */
+    public void compare(BiConsumer<Object, @Nullable Object> changed) {
+        for (int i = 0; i < keys.length; i++) {
+            if (isChanged(i)) {
+                changed.accept(collection, stored[i]);
+            }
+            found[i] = null;
+            keys[i] = null;
+            stored[i] = null;
+        }
+        collection = ABSENT;
+    }
+
+    private boolean isChanged(int index) {
+        try {
+            return find(stored[index]) != found[index];
+        } catch (RuntimeException rejectedKey) {
+            return found[index] != ABSENT;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package dev.reknit.runtime.encoding.stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SlotsTest {
+    private static final int IN_ROW = 20_000;
+    private static final int ROWS = 40;
+
+    /** As in a state whose objects are replaced all the time: some are left of each year. A search that goes through a whole row takes minutes. */
+    @Timeout(20)
+    @ParameterizedTest
+    @ValueSource(longs = {1 << 20, 1 << 21, 1 << 24, 1_000_000, 1L << 32})
+    void numbersInRowsFarApart_areFoundAtOnce(long apart) {
+        Slots slots = new Slots();
+        boolean right = true;
+        for (int i = 0; i < ROWS * IN_ROW; i++) {
+            right &= slots.of(i / IN_ROW * apart + i % IN_ROW) == i;
+        }
+        for (int i = 0; i < ROWS * IN_ROW; i++) {
+            right &= slots.find(i / IN_ROW * apart + i % IN_ROW) == i;
+        }
+        assertThat(right).isTrue();
+        assertThat(slots.find(IN_ROW)).isEqualTo(-1);
+    }
+
+    @Test
+    void cleared_hasNone() {
+        Slots slots = new Slots();
+        assertThat(slots.of(7)).isZero();
+        slots.clear();
+        assertThat(slots.find(7)).isEqualTo(-1);
+        assertThat(slots.of(8)).isZero();
+    }
+}
