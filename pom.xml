@@ -413,7 +413,7 @@
                                     <!-- The first joined string would cost a program's start tens of milliseconds. -->
                                     <arg>-XDstringConcat=inline</arg>
                                     <arg>--should-stop=ifError=FLOW</arg>
-                                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=dev.reknit.Redundant,picocli.CommandLine.Spec,picocli.CommandLine.Option</arg>
+                                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=dev.reknit.Redundant,picocli.CommandLine.Spec,picocli.CommandLine.Option</arg>
                                 </compilerArgs>
                                 <annotationProcessorPaths>
                                     <path>

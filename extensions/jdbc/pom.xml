@@ -34,6 +34,12 @@
             <artifactId>jspecify</artifactId>
             <scope>provided</scope>
         </dependency>
+        <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+            <version>${errorprone.version}</version>
+            <scope>provided</scope>
+        </dependency>
         <!-- Only programs with a transaction manager need the first; its module cannot be read without the second. -->
         <dependency>
             <groupId>jakarta.transaction</groupId>

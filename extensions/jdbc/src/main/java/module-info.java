@@ -4,6 +4,7 @@ module dev.reknit.jdbc {
     requires transitive java.sql;
     requires static dev.reknit.workflow;
     requires static jakarta.transaction;
+    requires static com.google.errorprone.annotations;
     requires static org.jspecify;
 
     exports dev.reknit.jdbc;

@@ -8,6 +8,7 @@ module dev.reknit.durable {
     requires com.github.benmanes.caffeine;
     requires java.management;
     requires jdk.unsupported;
+    requires static com.google.errorprone.annotations;
     requires static org.jspecify;
 
     exports dev.reknit.runtime.atomic;

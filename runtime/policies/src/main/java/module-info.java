@@ -10,6 +10,7 @@ module dev.reknit.policies {
     requires java.management;
     requires jdk.jfr;
     requires org.slf4j;
+    requires static com.google.errorprone.annotations;
     requires static org.jspecify;
 
     // Woven code calls the next two packages. Applications and extensions also use dev.reknit.runtime.

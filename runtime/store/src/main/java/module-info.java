@@ -3,6 +3,7 @@
 module dev.reknit.store {
     requires transitive dev.reknit.policies;
     requires static com.github.luben.zstd_jni;
+    requires static com.google.errorprone.annotations;
     requires static org.jspecify;
 
     exports dev.reknit.runtime.store;

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Inputs;
 import dev.reknit.runtime.internal.SourceProbe;
@@ -21,9 +22,14 @@ final class LazyConfiguration implements Runnable {
     private final Environment environment;
     private volatile @Nullable Configuration configuration;
 
-    // The class loaders that were found to have no configuration file. Guarded by this.
+    // The class loaders that were found to have no configuration file.
+    @GuardedBy("this")
     private final Set<ClassLoader> loadersWithoutFile = Collections.newSetFromMap(new WeakHashMap<>());
+
+    @GuardedBy("this")
     private boolean processHasNoSettings;
+
+    @GuardedBy("this")
     private boolean watching;
 
     LazyConfiguration(Environment environment) {

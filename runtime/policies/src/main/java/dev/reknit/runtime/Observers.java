@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Providers;
@@ -22,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class Observers implements Runnable {
     private static final long DELAY_MILLIS = 500;
 
-    /**
-     * The loaders that were seen. Weak, like the other collections, so that they can be unloaded. Guarded by itself.
-     */
+    /** The loaders that were seen. Weak, like the other collections, so that they can be unloaded. */
+    @GuardedBy("KNOWN")
     private static final Set<@Nullable ClassLoader> KNOWN = Collections.newSetFromMap(new WeakHashMap<>());
 
-    /** The loaders that have yet to be searched. Guarded by {@link #KNOWN}. */
+    /** The loaders that have yet to be searched. */
+    @GuardedBy("KNOWN")
     private static final List<WeakReference<@Nullable ClassLoader>> AWAITED = new ArrayList<>();
 
     private static final Set<Class<?>> BEGUN =

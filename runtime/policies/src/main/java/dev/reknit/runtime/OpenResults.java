@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.NoMajorityException;
 import dev.reknit.ResultRejectedException;
 import dev.reknit.runtime.event.RuntimeCode;
@@ -23,10 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class OpenResults {
     private final Run run;
 
-    /** The resource of each result that is still open. All fields are guarded by this. */
+    /** The resource of each result that is still open. */
+    @GuardedBy("this")
     private final Map<Object, AutoCloseable> open = new IdentityHashMap<>(2);
 
     /** The results that were closed, or passed to a fallback. */
+    @GuardedBy("this")
     private final Set<Object> settled = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
     OpenResults(Run run) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Target;
@@ -23,7 +24,8 @@ final class WayCache {
 
     private final GuardTarget guarded;
 
-    /** The failures to set up the policies; null until a setup has failed. Guarded by this. */
+    /** The failures to set up the policies; null until a setup has failed. */
+    @GuardedBy("this")
     private @Nullable SetupFailures failures;
 
     /** The guarded method; empty until it has been resolved. */

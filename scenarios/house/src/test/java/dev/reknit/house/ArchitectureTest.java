@@ -125,7 +125,8 @@ class ArchitectureTest {
             .flatMap(Function.identity())
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 
-    private static final String[] JDK_AND_NULLNESS = {"java..", "org.jspecify.annotations"};
+    private static final String ERROR_PRONE = "com.google.errorprone.annotations.concurrent";
+    private static final String[] JDK_AND_NULLNESS = {"java..", "org.jspecify.annotations", ERROR_PRONE};
 
     private static final JavaClasses HOUSE = new ClassFileImporter()
             .importPaths(MODULES.stream()
@@ -473,6 +474,29 @@ class ArchitectureTest {
     @Test
     void encoding_usesLowerLayersOnly() {
         assertLayers(ENCODING, ENCODING_LAYERS);
+    }
+
+    @Test
+    void commitAndCheckpoint_useTheirViewOfTheUnsavedState() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(DURABLE + ".commit", DURABLE + ".checkpoint")
+                .and()
+                .haveNameNotMatching(".*[.](CallJournal|RedoJournal)")
+                .should()
+                .dependOnClassesThat()
+                .haveSimpleName("UnsavedState")
+                .check(HOUSE);
+    }
+
+    /** The annotation is not on an application's class path, so {@code -Xlint} would warn of each class that has it. */
+    @Test
+    void guardedBy_isNotInTypesThatApplicationsCompileAgainst() {
+        assertThat(HOUSE.stream()
+                        .filter(each -> ApiBoundary.isDocumented(each.getName().replace('.', '/')))
+                        .flatMap(each -> each.getAllMembers().stream())
+                        .filter(each -> each.isAnnotatedWith(ERROR_PRONE + ".GuardedBy")))
+                .isEmpty();
     }
 
     private static void assertLayers(String root, List<String> bottomFirst) {

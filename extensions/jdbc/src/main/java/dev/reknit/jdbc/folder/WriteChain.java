@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.folder;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.sql.Sql;
@@ -54,9 +55,11 @@ public final class WriteChain {
      */
     private LastWrite checked;
 
-    /** The scheduled probe of a suspended chain. Guarded by this object's monitor. */
+    /** The scheduled probe of a suspended chain. */
+    @GuardedBy("this")
     private @Nullable Cancellable probe;
 
+    @GuardedBy("this")
     private boolean closed;
 
     /** Statements that take effect exactly once. */

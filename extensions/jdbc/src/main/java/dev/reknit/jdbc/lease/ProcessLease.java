@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.lease;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.event.StoreCode;
@@ -47,7 +48,7 @@ public final class ProcessLease implements AutoCloseable {
     /** Guarded by {@link #renewing}. */
     private long terms;
 
-    /** Guarded by this. */
+    @GuardedBy("this")
     private @Nullable Cancellable timer;
 
     private record Validity(long term, long untilNanos) {}

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.shared;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.folder.Pieces;
@@ -26,15 +27,17 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
     private final ObjectFolder folder;
     private final InlineStore store;
 
-    /** Guarded by this, as are the next four fields. */
+    @GuardedBy("this")
     private final List<Write> pending = new ArrayList<>();
 
+    @GuardedBy("this")
     private long writes;
 
     /**
      * The writes that merge fragmented files. They precede the writes of the transaction that loaded the files, and are
      * dropped if that transaction writes nothing.
      */
+    @GuardedBy("this")
     private List<Write> merges;
 
     /** The outboxes that have messages: {@code listed} as of the last commit, and {@code waiting} as of now. */

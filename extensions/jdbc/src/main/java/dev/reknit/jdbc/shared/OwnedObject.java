@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.shared;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.folder.Pieces;
@@ -39,10 +40,13 @@ final class OwnedObject implements FolderRows {
     private final CompletableFuture<IOException> failure = new CompletableFuture<>();
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The transactions that are not known to be committed. Guarded by the lock, as is the version. */
+    /** The transactions that are not known to be committed. */
+    @GuardedBy("lock")
     private final Queue<List<Write>> unconfirmed = new ArrayDeque<>(1);
 
+    /** Written under the lock. Until the object is handed out, the thread that has acquired it needs no lock. */
     private long version;
+
     private volatile long confirmedTerm;
     private volatile @Nullable IOException outage;
     private volatile boolean resumes = true;
@@ -128,6 +132,7 @@ final class OwnedObject implements FolderRows {
         }
     }
 
+    @GuardedBy("lock")
     private void commitQueued() throws IOException {
         for (List<Write> writes = unconfirmed.peek(); writes != null; writes = unconfirmed.peek()) {
             long term = lease.term();
@@ -227,6 +232,7 @@ final class OwnedObject implements FolderRows {
         return why;
     }
 
+    @GuardedBy("lock")
     private void suspend(Exception cause) {
         IOException why = cause instanceof IOException io ? io : new IOException(cause.toString(), cause);
         if (!resumes) {

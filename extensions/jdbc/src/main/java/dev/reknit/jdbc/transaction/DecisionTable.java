@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.jdbc.folder.CarriedTails;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Places;
@@ -70,9 +71,11 @@ public final class DecisionTable {
     private final String insert;
     private final Map<String, String> withTail = new ConcurrentHashMap<>();
 
-    /** Committed decisions whose rows still exist, oldest first. Guarded by this object, as is the next field. */
+    /** Committed decisions whose rows still exist, oldest first. */
+    @GuardedBy("this")
     private final Queue<Decision> finished = new ArrayDeque<>();
 
+    @GuardedBy("this")
     private @Nullable String loss;
 
     private DecisionTable(Connection connection, String table, String identity) throws SQLException {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.registry.Durables;
@@ -56,6 +57,8 @@ public final class ReplicaGate {
     private final MethodHandles.Lookup lookup;
     private final String name;
     private final Map<String, ReplicaMethod> methods = new ConcurrentHashMap<>();
+
+    @GuardedBy("this")
     private @Nullable Supplier<ReplicaPool> pools;
 
     private ReplicaGate(MethodHandles.Lookup lookup, String name) {

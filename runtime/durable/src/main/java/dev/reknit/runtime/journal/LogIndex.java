@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
@@ -34,6 +35,7 @@ public final class LogIndex implements RecordReader {
     private final ObjectRecords records = new ObjectRecords();
 
     /** The keys of {@link #numbers}, in order. Null until a page of them is requested. */
+    @GuardedBy("this")
     private @Nullable NavigableSet<Named> sorted;
 
     /** The positions of the tombstones that are not yet in a pack. */
@@ -126,12 +128,14 @@ public final class LogIndex implements RecordReader {
         return object;
     }
 
+    @GuardedBy("this")
     private void put(Named named, long number) {
         if (numbers.put(named, number) == null && sorted != null) {
             sorted.add(named);
         }
     }
 
+    @GuardedBy("this")
     private void remove(Named named, long number) {
         if (numbers.remove(named, number) && sorted != null) {
             sorted.remove(named);

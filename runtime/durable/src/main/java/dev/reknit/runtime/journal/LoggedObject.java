@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.RecordReader;
@@ -23,21 +24,36 @@ public final class LoggedObject {
 
     private final long number;
     private final Positions positions = new Positions();
+
+    @GuardedBy("this")
     private LogIndex.@Nullable Named named;
+
+    @GuardedBy("this")
     private boolean isWhole;
+
     private volatile long last;
+
+    @GuardedBy("this")
     private long lastCheckpoint;
+
+    @GuardedBy("this")
     private long lastImage;
+
+    @GuardedBy("this")
     private long lastUnit;
+
+    @GuardedBy("this")
     private long entries;
 
     /** Maps the position of each void record to the position of its abort record; null until a record is voided. */
+    @GuardedBy("this")
     private @Nullable NavigableMap<Long, Long> aborted;
 
     /**
      * The end positions of the changes of undecided atomic calls; null until there is such a call. After a crash, some
      * calls may never be decided.
      */
+    @GuardedBy("this")
     private @Nullable NavigableSet<Long> undecided;
 
     LoggedObject(long number) {
@@ -59,6 +75,7 @@ public final class LoggedObject {
         note(position);
     }
 
+    @GuardedBy("this")
     private void noteMark(long position, long entry) {
         aborted = aborted == null ? new TreeMap<>() : aborted;
         aborted.put(entry, position);

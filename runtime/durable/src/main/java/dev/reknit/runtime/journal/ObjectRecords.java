@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
@@ -26,13 +27,16 @@ final class ObjectRecords {
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
+    @GuardedBy("this")
     private int readings;
     /**
      * Whether caching was abandoned because the journal is too large or is damaged. Each object then scans the journal
      * itself.
      */
+    @GuardedBy("this")
     private boolean isUseless;
 
+    @GuardedBy("this")
     private SoftReference<@Nullable Sorted> sorted = new SoftReference<>(null);
 
     private record Kept(long position, int type, byte[] data) {}

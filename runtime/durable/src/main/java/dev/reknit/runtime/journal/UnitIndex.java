@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.journal.UnitRecord.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ public final class UnitIndex {
      * The committed units that were decided elsewhere, by deciding store; null after {@code takeFinished} has returned
      * them.
      */
+    @GuardedBy("this")
     private @Nullable Map<String, List<UUID>> finished = new HashMap<>();
 
     /** The position of the last record with the outcome of a prepared unit; 0 if there is none. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.budget;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.metrics.BudgetMeters;
@@ -35,11 +36,17 @@ public final class Budget {
     private final BudgetMeters meters;
     private final Map<String, BudgetNumbers> granted = new ConcurrentHashMap<>();
 
-    /** The buckets of the window, indexed by the second modulo {@link #PARTS}; guarded by this. */
+    /** The buckets of the window, indexed by the second modulo {@link #PARTS}. */
+    @GuardedBy("this")
     private final double[] callsIn = new double[PARTS];
 
+    @GuardedBy("this")
     private final long[] extraIn = new long[PARTS];
+
+    @GuardedBy("this")
     private long lastLook;
+
+    @GuardedBy("this")
     private long callsSeen;
 
     Budget(String name, BudgetMeters meters, long nowNanos) {
@@ -111,6 +118,7 @@ public final class Budget {
     }
 
     /** Advances the window to a time, never backwards, and distributes the calls made meanwhile. */
+    @GuardedBy("this")
     private void look(long nowNanos) {
         long now = Math.max(lastLook, nowNanos - origin);
         long total = calls.sum();

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.bulkhead;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.time.Clock;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -31,10 +32,12 @@ public final class Permits implements BulkheadState {
     private final AtomicInteger lingering = new AtomicInteger();
 
     /**
-     * The waiters in order of arrival, with constant-time removal. Guarded by this, as are writes to the fields below.
+     * The waiters in order of arrival, with constant-time removal. The monitor also guards the volatile writes.
      */
+    @GuardedBy("this")
     private final Set<Waiter> queue = new LinkedHashSet<>();
 
+    @GuardedBy("this")
     private int limit;
 
     /** The number of free and held permits. It exceeds a lowered limit until enough have been released. */
@@ -43,6 +46,7 @@ public final class Permits implements BulkheadState {
     /**
      * The number of releases that the cells have counted because of resizes, rather than because permits were returned.
      */
+    @GuardedBy("this")
     private long resizeReleases;
 
     /** The adaptive limit; null if the limit is fixed. */
@@ -239,6 +243,7 @@ public final class Permits implements BulkheadState {
     }
 
     /** Changes the limit. Requires the lock. */
+    @GuardedBy("this")
     private List<Grant> resized(int permits) {
         int surplusBefore = surplus();
         limit = permits;
@@ -255,6 +260,7 @@ public final class Permits implements BulkheadState {
      * Retires free permits until their total no longer exceeds the limit, and assigns the remaining free permits to the
      * waiters. Requires the lock.
      */
+    @GuardedBy("this")
     private List<Grant> grants() {
         List<Grant> grants = new ArrayList<>(1);
         Iterator<Waiter> first = queue.iterator();
@@ -274,6 +280,7 @@ public final class Permits implements BulkheadState {
         return grants;
     }
 
+    @GuardedBy("this")
     private int surplus() {
         return Math.max(0, issued - limit);
     }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.circuitbreaker;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.BreakerState;
 import dev.reknit.runtime.circuitbreaker.CircuitBreakers.Control;
 import dev.reknit.runtime.internal.LazyBean;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class BreakerMonitoring implements LazyBean, Consumer<MeterSet> {
     private final Breaker breaker;
     private final Clock clock;
+
+    @GuardedBy("this")
     private @Nullable BreakerBean bean;
 
     BreakerMonitoring(Breaker breaker, Clock clock) {

@@ -1,11 +1,15 @@
 package dev.reknit.runtime.circuitbreaker;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.event.Site;
 import org.jspecify.annotations.Nullable;
 
 /** The current settings of a named breaker, and the method that supplied them. Thread-safe. */
 final class NamedSettings {
+    @GuardedBy("this")
     private @Nullable BreakerSettings settings;
+
+    @GuardedBy("this")
     private @Nullable Site from;
 
     /**

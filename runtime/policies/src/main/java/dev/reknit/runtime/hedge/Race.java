@@ -1,5 +1,6 @@
 package dev.reknit.runtime.hedge;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.BulkheadException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.CapturedContext;
@@ -30,12 +31,17 @@ final class Race {
      * Whether the rival was started, whether the rival has won, and whether the caller's attempt has ended. All three
      * are guarded by this object's monitor.
      */
+    @GuardedBy("this")
     private boolean started;
 
+    @GuardedBy("this")
     private boolean won;
+
+    @GuardedBy("this")
     private boolean ended;
 
     /** Whether the interrupt flag of the caller was set by this race. */
+    @GuardedBy("this")
     private boolean interrupted;
 
     Race(HedgePolicy policy, Run run, @Nullable UnfinishedWork work, CapturedContext.Task attempt) {

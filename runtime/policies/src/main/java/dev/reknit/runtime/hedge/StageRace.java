@@ -1,5 +1,6 @@
 package dev.reknit.runtime.hedge;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.Suppressed;
@@ -19,12 +20,18 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     private final CompletionStage<?> first;
     private final Attempts attempts;
     private final long startNanos;
+
+    @GuardedBy("this")
     private @Nullable Cancellable timer;
 
-    /** The rival, once it has started. This field and the two below are guarded by this object's monitor. */
+    /** The rival, once it has started. */
+    @GuardedBy("this")
     private @Nullable CompletionStage<?> rival;
 
+    @GuardedBy("this")
     private boolean starting;
+
+    @GuardedBy("this")
     private @Nullable Outcome failure;
 
     private record Outcome(@Nullable Object value, @Nullable Throwable failure) {}

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ public final class MeterSet {
      * The pending tasks that add gauges, keyed by task class. Guarded by {@link #metrics}, because readers already hold
      * that lock and adding an instrument requires it.
      */
+    @GuardedBy("metrics")
     private final Map<Class<?>, Consumer<MeterSet>> deferred = new HashMap<>();
 
     private volatile boolean read;

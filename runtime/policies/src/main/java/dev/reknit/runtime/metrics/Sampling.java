@@ -1,5 +1,6 @@
 package dev.reknit.runtime.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
@@ -27,12 +28,11 @@ public final class Sampling {
      */
     private int mask;
 
-    /**
-     * The start time of the current window, and the number of calls selected since then. Guarded by this object's
-     * monitor.
-     */
+    /** The start time of the current window, and the number of calls selected since then. */
+    @GuardedBy("this")
     private long since;
 
+    @GuardedBy("this")
     private int picked;
 
     Sampling(Metrics metrics, LongSupplier nanoTime) {
@@ -60,6 +60,7 @@ public final class Sampling {
         return calls;
     }
 
+    @GuardedBy("this")
     private void begin(long now, double callsForEach) {
         int calls = 1;
         while (calls < callsForEach && calls < MOST_CALLS) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.view.PoolView.Member;
 import dev.reknit.runtime.view.PoolView.State;
 import java.util.Arrays;
@@ -40,32 +41,37 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class OutlierDetector {
+    @GuardedBy("this")
     private HealthSettings settings;
 
     /** Changes whenever a {@link Snapshot} becomes invalid. Written under the lock. */
     private volatile int version;
 
-    /** The records of the instances that have failed, keyed by instance identity. Guarded by this. */
+    /** The records of the instances that have failed, keyed by instance identity. */
+    @GuardedBy("this")
     private final Map<Object, Entry> entries = new IdentityHashMap<>();
 
     /**
      * The last group that was verified to contain every instance that has an entry; null if the check must be repeated.
-     * Guarded by this.
      */
+    @GuardedBy("this")
     private Object @Nullable [] latest;
 
     /** Whether there are no entries; read without the lock. */
     private volatile boolean clean = true;
 
-    /** Whether any instance is ejected, on trial, or awaiting its trial. Guarded by this. */
+    /** Whether any instance is ejected, on trial, or awaiting its trial. */
+    @GuardedBy("this")
     private boolean anyEjected;
 
     /**
      * Whether panic mode is active, because too few instances are in use. The next field is set while the start of
-     * panic mode has not been reported yet. Both are guarded by this.
+     * panic mode has not been reported yet.
      */
+    @GuardedBy("this")
     private boolean panics;
 
+    @GuardedBy("this")
     private boolean panicBegan;
 
     /**
@@ -187,6 +193,7 @@ final class OutlierDetector {
     }
 
     /** Leaves out the demoted instances, unless that leaves none, or fewer than the panic threshold. */
+    @GuardedBy("this")
     private int[] preferred(Object[] group, int[] fit, long now) {
         int[] working = new int[fit.length];
         int count = 0;
@@ -239,6 +246,7 @@ final class OutlierDetector {
         return fit.length > 0 ? fit : untried(tried);
     }
 
+    @GuardedBy("this")
     private int[] fit(Object[] group, boolean[] tried, boolean[] down, long now) {
         forgetOthers(group);
         keepToShare(group, now);
@@ -270,6 +278,7 @@ final class OutlierDetector {
         return Arrays.copyOf(untried, count);
     }
 
+    @GuardedBy("this")
     private void putOnTrial(Object[] group, int choice, long now) {
         Entry entry = entries.get(group[choice]);
         if (entry != null) {
@@ -325,6 +334,7 @@ final class OutlierDetector {
         return ejection;
     }
 
+    @GuardedBy("this")
     private @Nullable Ejection eject(Entry entry, Object[] group, long now) {
         if (entry.keptAway(now) && !entry.onTrial) {
             return null;
@@ -380,11 +390,13 @@ final class OutlierDetector {
         return new Member(name, state, entry.failures, entry.ejections, left);
     }
 
+    @GuardedBy("this")
     private boolean isKeptAway(Object instance, long now) {
         Entry entry = anyEjected ? entries.get(instance) : null;
         return entry != null && entry.keptAway(now);
     }
 
+    @GuardedBy("this")
     private int keptAway(Object[] group, long now) {
         int count = 0;
         for (Object each : group) {
@@ -393,6 +405,7 @@ final class OutlierDetector {
         return count;
     }
 
+    @GuardedBy("this")
     private void keepToShare(Object[] group, long now) {
         for (int over = keptAway(group, now) - settings.share(group.length); over > 0; over--) {
             Entry next = null;
@@ -408,6 +421,7 @@ final class OutlierDetector {
         }
     }
 
+    @GuardedBy("this")
     private void forgetOthers(Object[] group) {
         if (!clean && group != latest) {
             Set<Object> present = Collections.newSetFromMap(new IdentityHashMap<>(group.length));
@@ -418,11 +432,13 @@ final class OutlierDetector {
         }
     }
 
+    @GuardedBy("this")
     private void removed() {
         clean = entries.isEmpty();
         anyEjected = anyEjected && entries.values().stream().anyMatch(each -> each.ejections > 0);
     }
 
+    @GuardedBy("this")
     private Entry findOrAdd(Object instance, Object[] group) {
         clean = false;
         if (group != latest) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
@@ -31,7 +32,8 @@ final class Prober {
     private final Group group;
     private volatile boolean stopped;
 
-    /** The next round; null while there is none. Guarded by this. */
+    /** The next round; null while there is none. */
+    @GuardedBy("this")
     private @Nullable Cancellable next;
 
     Prober(Group group) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.scope;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,8 +25,10 @@ public abstract class KeyedStates<S> {
      * All entries, kept in addition to the map, because a key that the application has modified can no longer be found
      * or removed there.
      */
+    @GuardedBy("this")
     private List<Entry<S>> entries = new ArrayList<>();
 
+    @GuardedBy("this")
     private int sweepAt = MIN_SWEEP;
 
     private record Entry<S>(Object key, int hash, S state) {}
@@ -35,8 +38,9 @@ public abstract class KeyedStates<S> {
 
     /**
      * Retires a state if it is idle, and returns whether it did. A thread that has just looked the state up must be
-     * able to detect that it is retired, and then call {@link #add}. Called with this object's lock held.
+     * able to detect that it is retired, and then call {@link #add}.
      */
+    @GuardedBy("this")
     protected abstract boolean retire(S state);
 
     /** Returns the state of a key, which may be retired, or null. */

@@ -386,6 +386,7 @@ public final class InstanceLock extends ReentrantLock {
 
     /** Sets or clears the transaction that holds this lock. The caller holds the lock. */
     void holder(@Nullable HeldLocks unit) {
+        assert isHeldByCurrentThread();
         HOLDER.lazySet(this, unit);
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -44,13 +45,18 @@ final class FolderLock {
     /** The locked byte is far beyond the end of the file, because Windows blocks reads of locked ranges. */
     private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
 
+    @GuardedBy("HELD")
     private static final Set<Path> HELD = new HashSet<>();
+
+    @GuardedBy("HELD")
     private static final List<FileChannel> UNCLOSABLE = new ArrayList<>();
 
     private final Path folder;
     private final FileChannel channel;
     private final FolderHolder holder;
     private final ByteBuffer written;
+
+    @GuardedBy("HELD")
     private boolean released;
 
     private FolderLock(Path folder, FileChannel channel, FolderHolder holder) {
@@ -84,6 +90,7 @@ final class FolderLock {
         }
     }
 
+    @GuardedBy("HELD")
     private static boolean lock(FileChannel channel, Path folder) throws IOException {
         try {
             @Nullable FileLock lock = channel.tryLock(LOCKED_BYTE, 1, false);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -43,18 +44,23 @@ final class GroupCommitQueue {
     /** Whether a record must be written immediately. */
     private volatile boolean urgent;
 
-    /** The batch to which records are being appended. This field and all below are guarded by the lock. */
+    /** The batch to which records are being appended. */
+    @GuardedBy("lock")
     private Batch filling;
 
+    @GuardedBy("lock")
     private Batch other;
 
     /** The first record that the writer has not taken. The records from here up to {@link #filling} are staged. */
+    @GuardedBy("lock")
     private long untaken;
 
     /** The writer's deadline, as {@link System#nanoTime} minus {@link #origin}; 0 means immediately. */
+    @GuardedBy("lock")
     private long due = NEVER;
 
     /** The shortest delay in the batch. A later record with an equal or longer delay cannot advance the deadline. */
+    @GuardedBy("lock")
     private long delay = NEVER;
 
     private final long origin = System.nanoTime();
@@ -63,21 +69,27 @@ final class GroupCommitQueue {
      * The number of records that threads wait for in the batch that is being filled. {@link #awaitedBefore} is the same
      * count for the batch that the writer has taken.
      */
+    @GuardedBy("lock")
     private int awaited;
 
+    @GuardedBy("lock")
     private int awaitedBefore;
 
     /**
      * The number of waiting threads in the last round. The batch is written as soon as this many threads have arrived.
      */
+    @GuardedBy("lock")
     private int expected = 1;
 
     /** The maximum wait for the expected threads, which is short compared with an fsync. */
+    @GuardedBy("lock")
     private long maxWaitNanos;
 
+    @GuardedBy("lock")
     private boolean closed;
 
     /** Whether the last record was appended by a caller. The clean-shutdown marker is written only in that case. */
+    @GuardedBy("lock")
     private boolean unmarked;
 
     GroupCommitQueue(Batch one, Batch other, int mostBytes, long next, boolean unmarked, BooleanSupplier outage) {
@@ -118,6 +130,7 @@ final class GroupCommitQueue {
      * Returns whether a full batch may grow further. During an outage new calls are rejected, and calls that have
      * already begun must not block until the outage ends.
      */
+    @GuardedBy("lock")
     private boolean mayOverflow() {
         return outage.getAsBoolean() && filling.bytes() - mostBytes < OVERFLOW_BYTES;
     }
@@ -131,6 +144,7 @@ final class GroupCommitQueue {
         }
     }
 
+    @GuardedBy("lock")
     private long delayOfAwaited(long delayNanos) {
         awaited++;
         return awaited >= expected ? 0 : Math.max(delayNanos, maxWaitNanos);
@@ -197,6 +211,7 @@ final class GroupCommitQueue {
         }
     }
 
+    @GuardedBy("lock")
     private void hastenBy(long delayNanos) {
         if (filling.bytes() >= mostBytes) {
             delayNanos = 0;
@@ -246,10 +261,12 @@ final class GroupCommitQueue {
         }
     }
 
+    @GuardedBy("lock")
     private boolean isDue() {
         return due == 0 || due != NEVER && System.nanoTime() - origin >= due;
     }
 
+    @GuardedBy("lock")
     private void park() {
         if (due == NEVER) {
             work.awaitUninterruptibly();

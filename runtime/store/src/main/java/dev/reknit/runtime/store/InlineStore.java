@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Durability;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
@@ -37,14 +38,16 @@ public final class InlineStore implements Store {
     private volatile long durable;
     private volatile @Nullable StoreFailedException failure;
 
-    /**
-     * The position of the last appended record. Written under this object's monitor, which also guards the fields
-     * below.
-     */
+    /** The position of the last appended record. Written under this object's monitor. */
     private volatile long appended;
 
+    @GuardedBy("this")
     private @Nullable Batch queued;
+
+    @GuardedBy("this")
     private boolean scheduled;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /**

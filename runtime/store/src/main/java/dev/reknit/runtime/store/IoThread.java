@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
@@ -33,9 +34,8 @@ public final class IoThread extends Thread {
 
     private final Object idleness = new Object();
 
-    /**
-     * Whether the thread waits for work in a pool, which interrupts it to make it exit. Guarded by {@link #idleness}.
-     */
+    /** Whether the thread waits for work in a pool, which interrupts it to make it exit. */
+    @GuardedBy("idleness")
     private boolean isIdle;
 
     /** A file operation. */

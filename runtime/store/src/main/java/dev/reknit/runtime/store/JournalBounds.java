@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class JournalBounds {
     private final Folder folder;
 
     /** The range that the file's name states; null if the folder has no such file. */
+    @GuardedBy("this")
     private @Nullable Range stated;
 
     /** The first positions of the oldest and of the newest segment. */

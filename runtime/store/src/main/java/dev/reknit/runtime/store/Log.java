@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
@@ -335,6 +336,7 @@ public final class Log implements AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private void eraseIn(long first, long following, RecordEraser eraser) throws IOException {
         try {
             SegmentErasure.of(folder, first, following, secrets, eraser, access);
@@ -351,6 +353,7 @@ public final class Log implements AutoCloseable {
      * Makes earlier deletions and renames durable. A crash must not bring back a deleted snapshot, or the former
      * bounds, without the segments that they need.
      */
+    @GuardedBy("this")
     private void makeDeletionsSafe() throws IOException {
         folder.sync();
     }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -12,11 +13,23 @@ final class SegmentOffsets {
     private static final int SPAN = 512;
 
     private final long first;
+
+    @GuardedBy("this")
     private int[] records = new int[16];
+
+    @GuardedBy("this")
     private int[] offsets = new int[16];
+
+    @GuardedBy("this")
     private int marks;
+
+    @GuardedBy("this")
     private int count;
+
+    @GuardedBy("this")
     private final NavigableMap<Long, Long> lost = new TreeMap<>();
+
+    @GuardedBy("this")
     private int end = FileHeader.BYTES;
 
     SegmentOffsets(long first) {
@@ -66,6 +79,7 @@ final class SegmentOffsets {
         return next < marks ? offsets[next] : end;
     }
 
+    @GuardedBy("this")
     private int mark(long position) {
         int found = Arrays.binarySearch(records, 0, marks, (int) Math.max(0, Math.min(count, position - first)));
         return found >= 0 ? found : -found - 2;

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +18,15 @@ final class StagedRecords {
     private static final int MAX_BYTES = 256 << 10;
 
     private final Waiters waiters;
+
+    @GuardedBy("this")
     private Segment segment;
+
+    @GuardedBy("this")
     private byte[] bytes = {};
 
     /** The position of the last record that is staged or durable. */
+    @GuardedBy("this")
     private long last;
 
     StagedRecords(Segment segment, Waiters waiters) {

@@ -171,12 +171,14 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private Store add(String name, Store store) {
+        assert Thread.holdsLock(this);
         open.put(name, store);
         addHook();
         return store;
     }
 
     private void addHook() {
+        assert Thread.holdsLock(this);
         if (environment == Environment.system() && hook == null) {
             hook = ExitHook.add("reknit-end", this::end);
         }

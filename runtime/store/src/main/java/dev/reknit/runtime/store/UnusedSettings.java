@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
 import java.util.ArrayList;
@@ -22,12 +23,20 @@ final class UnusedSettings {
     private static final int PREFIX_LENGTH = "reknit.store.".length();
 
     private final Environment environment;
+
+    @GuardedBy("this")
     private final Set<String> used = new TreeSet<>();
+
+    @GuardedBy("this")
     private final Set<String> usedKeys = new HashSet<>();
     /** The keys that were configured when a store opened, and are not reported yet. */
+    @GuardedBy("this")
     private final Set<String> keys = new TreeSet<>();
 
+    @GuardedBy("this")
     private final Set<String> reported = new HashSet<>();
+
+    @GuardedBy("this")
     private boolean isScheduled;
 
     UnusedSettings(Environment environment) {
@@ -77,6 +86,7 @@ final class UnusedSettings {
         }
     }
 
+    @GuardedBy("this")
     private void dropKnown() {
         keys.removeAll(reported);
         keys.removeAll(usedKeys);

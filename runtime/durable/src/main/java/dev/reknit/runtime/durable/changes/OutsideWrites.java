@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Queue;
@@ -29,7 +30,8 @@ final class OutsideWrites {
      */
     private volatile boolean any;
 
-    /** Changed parts that may have moved from this state to another durable object. Guarded by this. */
+    /** Changed parts that may have moved from this state to another durable object. */
+    @GuardedBy("this")
     private Set<Object> shared = Set.of();
 
     private volatile boolean anyShared;

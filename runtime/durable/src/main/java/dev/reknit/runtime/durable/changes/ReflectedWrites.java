@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.encoding.Audit;
@@ -55,9 +56,12 @@ final class ReflectedWrites {
      * The delay before a background audit. It doubles with each such audit, because calls wait while the audit reads
      * the largest collection.
      */
+    @GuardedBy("this")
     private long delayNanos = FIRST_DELAY_NANOS;
 
+    @GuardedBy("this")
     private @Nullable Cancellable timer;
+
     private boolean reportedUncompared;
 
     ReflectedWrites(

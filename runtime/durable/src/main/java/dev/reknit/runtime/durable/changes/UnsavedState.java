@@ -7,7 +7,6 @@ import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.CopyRules;
-import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
@@ -21,18 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one durable object that its store does not have yet. This class runs the detection mechanisms of the
- * package in the right order, and encodes the {@link PendingChanges} that they find:
+ * package in the right order, and encodes the {@link PendingChanges} that they find.
  *
- * <ul>
- *   <li>For a journal record: {@link #encodeRecord}, then {@link #recordAppended} or {@link #recordFailed}, all under
- *       one hold of the lock.
- *   <li>For a checkpoint file: {@link #findChanges}, {@link #takeForFile} and {@link #encodeFile}. Calls continue while
- *       the file is written; {@link #fileWritten} or {@link #fileFailed} follows.
- * </ul>
+ * <p>The object's journal owns this state. It writes a record by {@link #encodeRecord}, then {@link #recordAppended} or
+ * {@link #recordFailed}, all under one hold of the lock. The rest of a commit uses the {@link CommitView}, and a
+ * checkpoint the {@link CheckpointView}.
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
-public final class UnsavedState implements ObjectTable.Listener {
+public final class UnsavedState implements CommitView, CheckpointView, ObjectTable.Listener {
     /** The number of bytes of a file that are verified in one step, while calls wait. */
     private static final int VERIFIED_BYTES = 1 << 16;
 
@@ -77,22 +73,19 @@ public final class UnsavedState implements ObjectTable.Listener {
         table.allow(object.types());
     }
 
-    /** Returns the state whose parts a keeper tracks; null if they belong to no durable object. */
-    public static @Nullable UnsavedState of(Keeper keeper) {
-        return ObjectTable.listener(keeper) instanceof UnsavedState state ? state : null;
-    }
-
     /**
      * Builds on a recovered state, whose parts the table knows.
      *
      * @param inJournal whether the newest file has an older state
      */
     public void resumeAt(long position, boolean inJournal) {
+        assert object().isLocked();
         pending.recoveredAt(position, inJournal);
     }
 
     /** Starts tracking the objects that the constructor or replayed calls created. */
     public void startTracking(Object self) {
+        assert object().isLocked();
         pending.forgetUnlogged(); // The replayed calls are in the journal.
         if (!hasCheckpoint() || !pending.changed().isEmpty() || !table.isSaved(self)) {
             trackUnsaved(self);
@@ -119,7 +112,7 @@ public final class UnsavedState implements ObjectTable.Listener {
         }
     }
 
-    /** Stops the background work. Called by any thread. */
+    @Override
     public void close() {
         reflected.close();
     }
@@ -186,28 +179,23 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     // ---- comparisons
 
-    /**
-     * Runs an action with the object's lock and returns its result; false if calls keep the lock busy. For any thread.
-     */
+    @Override
     public boolean betweenCalls(BooleanSupplier action) {
         return BetweenCalls.run(object().lock(), () -> watchList.suspend(action));
     }
 
     /** Collects the changes of a journaled call that is about to commit, whose entries begin at {@code from}. */
     public void collect(UndoLog log, int from) {
+        assert object().isLocked();
         calls.read(CallChanges.Source.ORDINARY, log, from);
         // Verify the record first, because that takes the fingerprints that are compared next.
         verifications.verifyRecord(pending.found);
         compareAfterCall(pending.found);
     }
 
-    /**
-     * Compares the untracked parts that a call or an atomic unit may have changed through a reference that it obtained
-     * earlier.
-     *
-     * @return whether a caller holds an object that may be a new part, which cannot be compared
-     */
+    @Override
     public boolean compareAfterCall(Consumer<Object> changed) {
+        assert object().isLocked();
         if (parts.takeJoined()) {
             table.compare(pending::isKnownToBeChanged, changed);
             reflected.auditNow(changed);
@@ -220,6 +208,7 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     /** Compares all untracked parts if they are few and small, and notifies the listener of changes. */
     public void compareIfSmall() {
+        assert object().isLocked();
         compareIfSmall(pending.foundOutside);
     }
 
@@ -236,6 +225,7 @@ public final class UnsavedState implements ObjectTable.Listener {
      * @return whether a caller holds an object that may be a new part
      */
     public boolean compareBeforeCall() {
+        assert object().isLocked();
         verifications.advance(VERIFIED_BYTES);
         watchList.compareArguments(true, pending.foundOutside);
         return compareHandedOutBeforeCall();
@@ -249,8 +239,9 @@ public final class UnsavedState implements ObjectTable.Listener {
         return anyNew;
     }
 
-    /** Compares the watched parts while the object is idle, and notifies the listener of changes. */
+    @Override
     public void compareWhileIdle() {
+        assert object().isLocked();
         List<Object> differing = new ArrayList<>();
         if (!binding.mode().replaysCalls()) {
             verifications.verifyRecord(differing::add);
@@ -289,6 +280,7 @@ public final class UnsavedState implements ObjectTable.Listener {
      * @throws StateCaptureException if a part cannot be saved; the changes stay pending
      */
     public EncodedCheckpoint encodeRecord() {
+        assert object().isLocked();
         gather();
         if (hasCheckpoint()) {
             reflected.beforeRecord();
@@ -349,6 +341,7 @@ public final class UnsavedState implements ObjectTable.Listener {
      * baseline.
      */
     public void recordAppended(EncodedCheckpoint record, long position) {
+        assert object().isLocked();
         numberedBefore = Long.MAX_VALUE;
         if (position != baseline().position()) {
             countAppended(record);
@@ -380,12 +373,13 @@ public final class UnsavedState implements ObjectTable.Listener {
         volume.add(1, record.records().chunkBytes());
     }
 
-    /** Notes that an encoded record is not in the journal, or has no effect there. */
+    @Override
     public void recordFailed(EncodedCheckpoint record) {
         recordFailed(record.base() == 0, record.encoding());
     }
 
     private void recordFailed(boolean whole, GraphEncoding encoding) {
+        assert object().isLocked();
         numberedBefore = Long.MAX_VALUE;
         if (whole) {
             baseline().detach();
@@ -404,6 +398,7 @@ public final class UnsavedState implements ObjectTable.Listener {
      * @param contents the parts that it had
      */
     public void recordVoided(long base, ChangedParts contents) {
+        assert object().isLocked();
         baseline().moveTo(base);
         table.forgetEdits();
         pending.restored(contents);
@@ -411,13 +406,14 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     /** Discards the baseline, so that the next record or file contains the whole state. */
     public void forgetSaved() {
+        assert object().isLocked();
         table.beginAnew();
         baseline().moveTo(Baseline.NONE);
     }
 
     // ---- checkpoint files
 
-    /** Returns whether {@link #findChanges} may find any changes, other than by an audit. Called by any thread. */
+    @Override
     public boolean mayHaveChanged() {
         return pending.isFileStale()
                 || pending.outsideWrites().hasUnknown()
@@ -426,12 +422,7 @@ public final class UnsavedState implements ObjectTable.Listener {
                 || table.compares();
     }
 
-    /**
-     * Audits a state that is not known to have changed, and returns whether it has to be saved after all. Called by any
-     * thread; does not wait for a long call.
-     *
-     * @param last whether the object is released afterwards
-     */
+    @Override
     public boolean auditFindsChanges(boolean last) {
         return object().isReady()
                 && !object().lock().isHeldByCurrentThread()
@@ -441,19 +432,14 @@ public final class UnsavedState implements ObjectTable.Listener {
                 });
     }
 
-    /** Returns whether the state may be changed by reflection, so that every record and file gets an audit. */
+    @Override
     public boolean isAlwaysAudited() {
         return reflected.isSuspect();
     }
 
-    /**
-     * Runs all detection mechanisms to find the changes since the last checkpoint file, and returns whether there are
-     * any.
-     *
-     * @param last whether the object is released afterwards
-     * @param logsFirst whether the changes are committed to the journal before the file is encoded
-     */
+    @Override
     public boolean findChanges(boolean last, boolean logsFirst) {
+        assert object().isLocked();
         adoptWrittenFile();
         gather();
         verifications.verifyFile(Long.MAX_VALUE, pending.found);
@@ -483,29 +469,25 @@ public final class UnsavedState implements ObjectTable.Listener {
                         || pending.underWay().has(part));
     }
 
-    /** Returns the changes since the last file, and starts to collect those for the file after this one. */
+    @Override
     public ChangedParts takeForFile() {
+        assert object().isLocked();
         ChangedParts taken = pending.takeForFile();
         table.forgetReferred();
         volume.reset();
         return taken;
     }
 
-    /** Begins the encoding of a file, with the whole state or with changes. */
+    @Override
     public EncodedCheckpoint beginFile(boolean whole) {
         EncodedRecords records = new EncodedRecords();
         return new EncodedCheckpoint(records, GraphEncoding.forFile(table, records, whole, object().lock()));
     }
 
-    /**
-     * Encodes a file that was begun.
-     *
-     * @param changes the changes that were taken for the file; null for the whole state
-     * @param base the position of the file that the changes build on; 0 for the whole state
-     * @param inJournal whether the journal has the same state
-     */
+    @Override
     public void encodeFile(
             EncodedCheckpoint file, Object self, @Nullable ChangedParts changes, long base, boolean inJournal) {
+        assert object().isLocked();
         long lastLogged = table.last();
         GraphEncoding encoding = file.encoding();
         long root = encoding.root(self);
@@ -540,34 +522,31 @@ public final class UnsavedState implements ObjectTable.Listener {
         }
     }
 
-    /** Notes that the file is durable. Called without the lock, by the thread that writes checkpoints. */
+    @Override
     public void fileWritten(long position) {
         baseline().fileWritten(position);
     }
 
     /** If a checkpoint file was written since the last call, makes it the baseline for further changes. */
     public void adoptWrittenFile() {
+        assert object().isLocked();
         if (baseline().hasWrittenFile()) {
             pending.fileAdopted();
             table.fileWritten(baseline().adoptFile());
         }
     }
 
-    /**
-     * Notes that a checkpoint file could not be encoded or written, so that the next file includes the changes that
-     * this one would have contained.
-     */
+    @Override
     public void fileFailed(ChangedParts taken, List<Object> encoded) {
+        assert object().isLocked();
         pending.fileFailed(taken, encoded);
         verifications.setFile(null);
         table.forgetEdits(encoded);
     }
 
-    /**
-     * Does one step of verifying the last file, or of dropping the references to its parts. Returns false after the
-     * last step.
-     */
+    @Override
     public boolean finishFileStep() {
+        assert object().isLocked();
         if (!verifications.hasFile()) {
             return table.letGo(RELEASED_REFERENCES);
         }
@@ -584,6 +563,7 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     /** Stops tracking, because the object is about to get another state. */
     public void retire() {
+        assert object().isLocked();
         table.keeper().retire();
         binding.retire();
     }
@@ -593,6 +573,7 @@ public final class UnsavedState implements ObjectTable.Listener {
      * so the whole state is saved next.
      */
     public void succeed(UnsavedState primary) {
+        assert object().isLocked();
         forgetSaved();
         pending.changedAnything();
         if (primary.pending.hasUnlogged()) {
@@ -608,6 +589,7 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     /** Returns whether this replica alone was changed since it was {@link #inLine}. Compares as much as a call does. */
     public boolean hasStrayed() {
+        assert object().isLocked();
         verifications.advance(VERIFIED_BYTES);
         compareIfSmall();
         return compareHandedOutBeforeCall() || drift().hasStrayed();
@@ -617,6 +599,7 @@ public final class UnsavedState implements ObjectTable.Listener {
      * Notes that the replicas are equal. A part with a queued write is not tracked, and may differ again at any time.
      */
     public void inLine() {
+        assert object().isLocked();
         drift().inLine();
         if (!pending.outsideWrites().isEmpty()) {
             drift().strayed();
@@ -629,46 +612,46 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     // ---- queries
 
-    /** Returns whether there is a saved state that the next record can build on. */
+    @Override
     public boolean hasCheckpoint() {
         return baseline().isSaved();
     }
 
-    /** Returns whether an object is reachable from the durable object. Takes time proportional to the state. */
+    @Override
     public boolean has(Object part) {
+        assert object().isLocked();
         Object self = object().object();
         return self != null && table.reaches(self, part);
     }
 
-    /**
-     * Returns whether a changed object may be a part of this state, either because it has been a part before, or
-     * because the state was never saved.
-     */
+    @Override
     public boolean mayHave(Object object) {
         return !hasCheckpoint() || table.isKnown(object);
     }
 
-    /** Returns whether a copied object may be a part that has changed. */
+    @Override
     public boolean mayHaveChanged(Object copied) {
         return !hasCheckpoint() || (table.isKnown(copied) && table.isChanged(copied, true));
     }
 
-    /** Returns whether a part was added to the state by the journal record whose outcome is not yet known. */
+    @Override
     public boolean isNew(Object part) {
         return part instanceof Marked marked
                 && !CopyRules.isCopied(part)
                 && table.keeper().number(marked) > numberedBefore;
     }
 
-    /** Returns the durable object that has this state now. */
+    @Override
     public ObjectContext object() {
         return binding.object();
     }
 
+    @Override
     public ObjectTable table() {
         return table;
     }
 
+    @Override
     public PendingChanges pending() {
         return pending;
     }
@@ -677,18 +660,22 @@ public final class UnsavedState implements ObjectTable.Listener {
         return pending.baseline();
     }
 
+    @Override
     public WatchList watchList() {
         return watchList;
     }
 
+    @Override
     public CallChanges calls() {
         return calls;
     }
 
+    @Override
     public StateParts parts() {
         return parts;
     }
 
+    @Override
     public LogVolume volume() {
         return volume;
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.changes;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.Elements;
 import dev.reknit.runtime.encoding.ObjectTable;
@@ -63,11 +64,11 @@ public final class WatchList {
     private final StateBinding binding;
     private final Consumer<Object> addArgument = this::addArgument;
 
-    /**
-     * The parts that were handed out, oldest first. May contain duplicates until it is compacted. Guarded by itself.
-     */
+    /** The parts that were handed out, oldest first. May contain duplicates until it is compacted. */
+    @GuardedBy("handedOut")
     private final Deque<Entry> handedOut = new ArrayDeque<>(0);
 
+    @GuardedBy("handedOut")
     private int compactAt = MAX_HANDED_OUT;
 
     /** The last of {@link #handedOut}, or null if that is empty. */
@@ -364,6 +365,7 @@ public final class WatchList {
     }
 
     /** Keeps the newest entry of each part that is still reachable, and adds those parts to an empty set. */
+    @GuardedBy("handedOut")
     private void compact(Set<Object> seen) {
         for (int i = handedOut.size(); i > 0; i--) {
             Entry each = handedOut.removeLast();

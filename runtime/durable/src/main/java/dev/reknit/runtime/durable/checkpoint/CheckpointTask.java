@@ -6,8 +6,8 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.changes.ChangedParts;
+import dev.reknit.runtime.durable.changes.CheckpointView;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
-import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
 import dev.reknit.runtime.durable.commit.Takeovers;
@@ -53,7 +53,7 @@ final class CheckpointTask {
     private final Clock clock;
 
     private int attempt = 1;
-    private UnsavedState unsaved;
+    private CheckpointView unsaved;
     private long changes;
     private long position;
     private long pauseNanos;
@@ -89,7 +89,7 @@ final class CheckpointTask {
         this.needed = needed;
         this.object = journal.object();
         this.store = object.store();
-        this.unsaved = journal.unsaved();
+        this.unsaved = journal.forCheckpoint();
         this.clock = store.environment().clock();
     }
 
@@ -215,7 +215,7 @@ final class CheckpointTask {
     private boolean encodeAndUnlock() {
         long start = clock.nanoTime();
         try {
-            unsaved = journal.unsaved(); // Another replica may have become the primary.
+            unsaved = journal.forCheckpoint(); // Another replica may have become the primary.
             Object self = Objects.requireNonNull(object.object());
             isLogged = LogCheckpoint.replacesFile(journal, reason, needed)
                     && LogCheckpoint.write(journal, triggers, pin, isLast());
@@ -248,7 +248,7 @@ final class CheckpointTask {
         EncodedCheckpoint file = unsaved.beginFile(base == null);
         encoded = file;
         unsaved.encodeFile(file, self, base == null ? null : parts, base == null ? 0 : base.position(), logsFirst);
-        Takeovers.reportShared(unsaved);
+        Takeovers.reportShared(journal.forCommit());
         journal.referred().save(false);
         if (!logsFirst) {
             position = store.store().isArchived() && store.store().failure() == null
@@ -352,7 +352,7 @@ final class CheckpointTask {
         ObjectContext object = journal.object();
         var unused = object.store().writer().submit(() -> {
             while (journal.betweenCalls(
-                    () -> object.isReady() && journal.unsaved().finishFileStep())) {}
+                    () -> object.isReady() && journal.forCheckpoint().finishFileStep())) {}
         });
     }
 

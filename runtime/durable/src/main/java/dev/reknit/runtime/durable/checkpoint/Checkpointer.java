@@ -60,7 +60,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     /** Notes that a call has changed the object. The caller holds its lock. */
     public void changedByCall() {
-        boolean isUnlogged = journal.unsaved().pending().hasUnlogged();
+        assert object.isLocked();
+        boolean isUnlogged = journal.forCheckpoint().pending().hasUnlogged();
         if (isUnlogged) {
             object.measures().changed();
         } else {
@@ -76,6 +77,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     /** Notes that an atomic unit has committed a change. The caller holds the object's lock. */
     public void changedByUnit() {
+        assert object.isLocked();
         object.measures().changed();
         used = true;
         trigger(true);
@@ -97,7 +99,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
      */
     private void trigger(boolean byCall) {
         try {
-            if (journal.unsaved().pending().hasUnlogged()) {
+            if (journal.forCheckpoint().pending().hasUnlogged()) {
                 pin.changed();
                 if (object.store().isEnding()) {
                     triggers.exiting();
@@ -209,10 +211,10 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
             journal.awaitDurable();
         } else if (object.isReady()
                 && (pin.isPinned()
-                        || journal.unsaved().mayHaveChanged()
+                        || journal.forCheckpoint().mayHaveChanged()
                         || isFarBehind()
                         || isRequested()
-                        || journal.unsaved().auditFindsChanges(true))) {
+                        || journal.forCheckpoint().auditFindsChanges(true))) {
             CheckpointWriter.join(request(CheckpointReason.RELEASED, false));
         }
     }
@@ -272,6 +274,6 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     public void stop() {
         triggers.stop();
         pin.close();
-        journal.unsaved().close();
+        journal.forCheckpoint().close();
     }
 }

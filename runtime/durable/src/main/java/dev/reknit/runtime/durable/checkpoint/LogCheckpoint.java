@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.checkpoint;
 
-import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.changes.CheckpointView;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.context.Measures;
 import dev.reknit.runtime.durable.context.ObjectContext;
@@ -19,7 +19,7 @@ final class LogCheckpoint {
                 && object.store().isJournalBounded()
                 && !object.hasReplicas()
                 && journal.allowsPacking()
-                && journal.unsaved().volume().isSmall();
+                && journal.forCheckpoint().volume().isSmall();
     }
 
     /**
@@ -45,7 +45,7 @@ final class LogCheckpoint {
      * @return false if a file has to follow, because the object has turned out to be large or could not be logged
      */
     static boolean write(CallJournal journal, Triggers triggers, UnsavedPin pin, boolean isLast) {
-        UnsavedState unsaved = journal.unsaved();
+        CheckpointView unsaved = journal.forCheckpoint();
         Measures measures = journal.object().measures();
         try {
             unsaved.watchList().suspend(() -> {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.checkpoint;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.YoungDaly;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
@@ -27,7 +28,9 @@ final class Triggers {
     /** Whether a trigger has fired while a checkpoint was pending. */
     private volatile boolean another;
 
+    @GuardedBy("this")
     private int callsSinceCheckpoint;
+
     private volatile @Nullable Cancellable timer;
     private volatile double costNanos = FIRST_COST_NANOS;
     private volatile boolean stopped;

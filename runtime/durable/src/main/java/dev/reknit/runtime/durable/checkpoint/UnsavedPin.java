@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.checkpoint;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.changes.WatchList;
 import dev.reknit.runtime.durable.commit.CallJournal;
@@ -51,11 +52,14 @@ final class UnsavedPin {
     /** Whether the object is pinned only for watched parts, and no change has been reported since. */
     private volatile boolean isUnchanged;
 
+    @GuardedBy("this")
     private @Nullable Cancellable timer;
 
     /** The object is idle if its count of changes still has this value when the timer fires. */
+    @GuardedBy("this")
     private long changes;
 
+    @GuardedBy("this")
     private boolean closed;
 
     UnsavedPin(CallJournal journal, CheckpointRequests requests) {
@@ -106,6 +110,7 @@ final class UnsavedPin {
         }
     }
 
+    @GuardedBy("this")
     private void scheduleIfDue(long minNanos) {
         if (pinned == null
                 || timer != null
@@ -157,7 +162,7 @@ final class UnsavedPin {
 
     private boolean compareLocked() {
         if (object.isReady()) {
-            journal.unsaved().compareWhileIdle();
+            journal.forCheckpoint().compareWhileIdle();
         }
         return true;
     }
@@ -174,7 +179,7 @@ final class UnsavedPin {
     }
 
     private boolean hasUnlogged() {
-        return journal.unsaved().pending().hasUnlogged();
+        return journal.forCheckpoint().pending().hasUnlogged();
     }
 
     /** Updates the pin after a checkpoint was written, or its failure was reported. */
@@ -251,6 +256,7 @@ final class UnsavedPin {
         unpin();
     }
 
+    @GuardedBy("this")
     private void unpin() {
         pinned = null;
         object.store().pins().remove(object);

@@ -80,6 +80,7 @@ public final class CommandJournal extends CallJournal {
 
     @Override
     public void beforeCall(UndoLog log, int from) {
+        assert object().isLocked();
         UnsavedState state = unsaved();
         mixed |= object().lock().getHoldCount() > 1;
         if (state.table().comparesLittle()) {
@@ -126,6 +127,7 @@ public final class CommandJournal extends CallJournal {
 
     @Override
     public boolean callEnded(UndoLog log, int from, boolean settled) {
+        assert object().isLocked();
         UnsavedState state = unsaved();
         boolean journaled = entries != count();
         entries = count();

@@ -3,6 +3,8 @@ package dev.reknit.runtime.durable.commit;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.changes.ChangeListener;
+import dev.reknit.runtime.durable.changes.CheckpointView;
+import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.changes.JournalMode;
 import dev.reknit.runtime.durable.changes.UnsavedState;
@@ -266,6 +268,7 @@ public abstract class CallJournal implements JournalMode {
 
     /** Swaps the states of two objects whose replicas have changed places. The caller holds both locks. */
     public void exchange(CallJournal other) {
+        assert object.isLocked() && other.object.isLocked();
         UnsavedState own = unsaved;
         adopt(other.unsaved);
         other.adopt(own);
@@ -289,6 +292,14 @@ public abstract class CallJournal implements JournalMode {
     }
 
     public final UnsavedState unsaved() {
+        return unsaved;
+    }
+
+    public final CommitView forCommit() {
+        return unsaved;
+    }
+
+    public final CheckpointView forCheckpoint() {
         return unsaved;
     }
 

@@ -20,6 +20,7 @@ public final class CheckpointAppender {
      *     then holds the timestamp
      */
     public static long append(ObjectContext object, EncodedCheckpoint taken, boolean ofUnit) {
+        assert object.isLocked();
         return append(object, taken, ofUnit ? null : CheckpointStamp.now(false));
     }
 

@@ -124,6 +124,7 @@ final class Commit implements RecordWriter {
         arguments = storedArguments;
         long bytes = (long) SECTION_BYTES + label.length + arguments.length;
         for (int i = 0; i < members.size(); i++) {
+            assert members.get(i).journal.object().isLocked();
             members.get(i).log.declared();
             bytes += SECTION_BYTES + members.get(i).changes().records().chunkBytes();
         }
@@ -186,7 +187,7 @@ final class Commit implements RecordWriter {
             try {
                 each.journal.appended(changes, each.spilledAt != 0 ? each.spilledAt : position);
             } catch (VirtualMachineError exhausted) {
-                each.journal.unsaved().pending().replaced();
+                each.journal.forCommit().pending().replaced();
             }
         }
     }
@@ -205,7 +206,7 @@ final class Commit implements RecordWriter {
     void abandon() {
         for (Member each : members) {
             if (each.changes != null) {
-                each.journal.unsaved().recordFailed(each.changes);
+                each.journal.forCommit().recordFailed(each.changes);
                 each.changes = null;
             }
         }

@@ -47,7 +47,7 @@ final class Compensation implements Runnable {
     private void commitAndUnlock() {
         try {
             if (object.isReady()) {
-                journal.unsaved().pending().restored(restored);
+                journal.forCommit().pending().restored(restored);
                 journal.flush();
                 long position = object.log().last();
                 log.afterwards(() -> await(position));

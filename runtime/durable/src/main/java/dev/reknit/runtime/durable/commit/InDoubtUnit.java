@@ -143,7 +143,7 @@ public final class InDoubtUnit {
             object.setInDoubt(null);
             suspended.target.resolved();
             if (isKept && object.isReady()) {
-                suspended.target.calls().unsaved().pending().replaced();
+                suspended.target.calls().forCommit().pending().replaced();
                 if (suspended.committed != null) {
                     suspended.committed.fill(suspended.self);
                     Settling.recovered(suspended.self);

@@ -61,6 +61,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     public RedoCall open(JournaledMethod method, Scope scope, UndoLog log, boolean waits) {
+        assert object().isLocked();
         records.checkOpen(method);
         records.checkWritable(method);
         RedoCall call = current;
@@ -103,6 +104,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     public boolean callEnded(UndoLog log, int from, boolean settled) {
+        assert object().isLocked();
         if (log.isCommitted()) {
             return lastCallChanged;
         }

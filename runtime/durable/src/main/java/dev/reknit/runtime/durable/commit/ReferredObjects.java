@@ -101,7 +101,7 @@ public final class ReferredObjects {
     private static void saveLater(Map<CallJournal, Object> inCalls) {
         UndoLog log = UndoLog.current();
         if (log == null) {
-            inCalls.forEach((journal, object) -> journal.unsaved().written(object));
+            inCalls.forEach((journal, object) -> journal.forCommit().written(object));
         } else {
             log.afterwards(() -> save(inCalls, null));
         }

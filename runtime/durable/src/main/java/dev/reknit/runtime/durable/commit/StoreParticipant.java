@@ -150,7 +150,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
      * unit is checked later, when the part changes.
      */
     private static void checkSharedParts(AtomicUnit unit, CallJournal journal) {
-        Takeovers.forEach(journal.unsaved(), (part, other) -> {
+        Takeovers.forEach(journal.forCommit(), (part, other) -> {
             if (other.object().lock().isHeldByCurrentThread() && other.isNew(part)) {
                 throw UnitChanges.shared(unit, part, other.object(), journal.object());
             }

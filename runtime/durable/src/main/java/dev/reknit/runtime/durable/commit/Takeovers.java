@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.commit;
 
-import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.JournalOwner;
@@ -18,7 +18,8 @@ public final class Takeovers {
     private Takeovers() {}
 
     /** Passes each part that was taken over to a consumer, with each other state that may contain it. */
-    static void forEach(UnsavedState state, BiConsumer<Object, UnsavedState> to) {
+    static void forEach(CommitView state, BiConsumer<Object, CommitView> to) {
+        assert state.object().isLocked();
         List<Marked> taken = state.table().takeForeign();
         for (int i = 0; i < taken.size(); i++) {
             Marked part = taken.get(i);
@@ -28,7 +29,7 @@ public final class Takeovers {
                 keepers.add(owner);
             }
             for (Keeper each : keepers) {
-                UnsavedState other = UnsavedState.of(each);
+                CommitView other = CommitView.of(each);
                 if (other != null && other != state) {
                     to.accept(part, other);
                 }
@@ -40,13 +41,13 @@ public final class Takeovers {
      * Reports the parts that both states still contain. This requires a search of both states, so it is done once for
      * each combination of classes, by the thread that writes the other object's checkpoints.
      */
-    public static void reportShared(UnsavedState state) {
+    public static void reportShared(CommitView state) {
         if (state.table().hasForeign()) {
             forEach(state, (part, other) -> reportLater(part, state, other));
         }
     }
 
-    private static void reportLater(Object part, UnsavedState own, UnsavedState other) {
+    private static void reportLater(Object part, CommitView own, CommitView other) {
         ObjectContext taker = own.object();
         ObjectContext giver = other.object();
         if (JournalOwner.of(part) == null
@@ -67,7 +68,7 @@ public final class Takeovers {
      * Returns whether a state contains a part and is still being saved. A removed or released object may still refer to
      * a part, but does not save it.
      */
-    private static boolean saves(UnsavedState state, Object part) {
+    private static boolean saves(CommitView state, Object part) {
         return state.object().isReady() && state.has(part);
     }
 }

@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.commit;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.AtomicEvent;
@@ -48,7 +48,7 @@ public final class UnitChanges implements ChangedObjects {
         this.unit = unit;
         unit.forEachLock(each -> {
             if (each.listener() instanceof CommitTarget target) {
-                UnsavedState state = target.calls().unsaved();
+                CommitView state = target.calls().forCommit();
                 targets.add(target);
                 locked.add(target.calls());
                 byKeeper.put(state.table().keeper(), target.calls());
@@ -132,7 +132,7 @@ public final class UnitChanges implements ChangedObjects {
      */
     private void verifyUnchanged() {
         for (CallJournal each : locked) {
-            UnsavedState state = each.unsaved();
+            CommitView state = each.forCommit();
             if (!changed.contains(each)
                     && each.object().saves()
                     && state.hasCheckpoint()
@@ -150,7 +150,7 @@ public final class UnitChanges implements ChangedObjects {
         for (CallJournal each : locked) {
             if (each.object().saves()
                     && (locked.size() == 1 || canCommitWithOthers(each))
-                    && each.unsaved()
+                    && each.forCommit()
                             .compareAfterCall(part ->
                                     report(each, state -> state.pending().found(part)))) {
                 report(each, any -> {});
@@ -164,7 +164,7 @@ public final class UnitChanges implements ChangedObjects {
      */
     private void addAudited() {
         for (CallJournal each : locked) {
-            if (each.unsaved().isAlwaysAudited() && each.object().saves() && canCommitWithOthers(each)) {
+            if (each.forCommit().isAlwaysAudited() && each.object().saves() && canCommitWithOthers(each)) {
                 report(each, any -> {});
             }
         }
@@ -203,7 +203,7 @@ public final class UnitChanges implements ChangedObjects {
             if (!changed.contains(each)
                     && each.object().isReady()
                     && canCommitWithOthers(each)
-                    && each.unsaved().pending().mayHaveNewParts()) {
+                    && each.forCommit().pending().mayHaveNewParts()) {
                 enlist(target);
             }
         }
@@ -251,7 +251,7 @@ public final class UnitChanges implements ChangedObjects {
      * Reports a change to the owner of the object. An untracked object has no recorded owner, so the change is reported
      * to every locked state that may contain it.
      */
-    private void report(Object object, Predicate<UnsavedState> mayHave, Consumer<UnsavedState> to) {
+    private void report(Object object, Predicate<CommitView> mayHave, Consumer<CommitView> to) {
         anyPart |= !isDurable(object);
         Keeper keeper = Keeper.of(object);
         if (keeper != null) {
@@ -268,7 +268,7 @@ public final class UnitChanges implements ChangedObjects {
             Keeper.written((Marked) object);
         }
         for (CallJournal each : locked) {
-            if (object instanceof Undo || mayHave.test(each.unsaved())) {
+            if (object instanceof Undo || mayHave.test(each.forCommit())) {
                 report(each, to);
             }
         }
@@ -282,13 +282,13 @@ public final class UnitChanges implements ChangedObjects {
     private @Nullable CallJournal onlyOwner(Object part, Keeper keeper, List<Keeper> others) {
         List<Keeper> candidates = new ArrayList<>(others);
         candidates.add(keeper);
-        UnsavedState owner = UnsavedState.of(keeper);
+        CommitView owner = CommitView.of(keeper);
         // The unit may be moving the part out of an owner that is closed.
         boolean isClosed = owner != null && owner.isClosed();
         CallJournal only = null;
         for (CallJournal each : locked) {
-            if ((candidates.remove(each.unsaved().table().keeper()) || isClosed)
-                    && each.unsaved().has(part)) {
+            if ((candidates.remove(each.forCommit().table().keeper()) || isClosed)
+                    && each.forCommit().has(part)) {
                 if (only != null) {
                     throw shared(unit, part, only.object(), each.object());
                 }
@@ -298,9 +298,9 @@ public final class UnitChanges implements ChangedObjects {
         boolean hasOwner = only != null
                 || byKeeper.containsKey(keeper)
                 || (!others.isEmpty()
-                        && locked.stream().anyMatch(each -> each.unsaved().has(part)));
+                        && locked.stream().anyMatch(each -> each.forCommit().has(part)));
         for (Keeper each : candidates) {
-            UnsavedState state = UnsavedState.of(each);
+            CommitView state = CommitView.of(each);
             if (state != null && UnlockedParts.isIn(state, part, unit, hasOwner)) {
                 throw only == null
                         ? notLocked(unit, part, state.object())
@@ -310,11 +310,11 @@ public final class UnitChanges implements ChangedObjects {
         return only;
     }
 
-    private void report(CallJournal journal, Consumer<UnsavedState> to) {
+    private void report(CallJournal journal, Consumer<CommitView> to) {
         if (changed.add(journal)) {
-            journal.unsaved().pending().changedInUnit();
+            journal.forCommit().pending().changedInUnit();
         }
-        to.accept(journal.unsaved());
+        to.accept(journal.forCommit());
     }
 
     static RefusedCallException notLocked(AtomicUnit unit, Object part, ObjectContext owner) {

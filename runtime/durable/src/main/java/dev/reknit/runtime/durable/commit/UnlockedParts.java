@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.changes.WatchList;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.encoding.ObjectTable;
@@ -43,7 +43,7 @@ final class UnlockedParts {
         }
         UnlockedParts found = new UnlockedParts(log);
         WatchList.drainHeldByThread((taken, keeper) -> {
-            UnsavedState from = UnsavedState.of(keeper);
+            CommitView from = CommitView.of(keeper);
             if (from != null && locked.stream().noneMatch(each -> each.object() == from.object())) {
                 found.changedWithin(taken).forEach(each -> refuseIfPart(unit, each, from, locked));
             }
@@ -69,9 +69,9 @@ final class UnlockedParts {
      * Rejects the unit if a changed part still belongs to the unlocked object. Searches the object's state, since the
      * part may have left that state after it was handed out.
      */
-    private static void refuseIfPart(AtomicUnit unit, Object part, UnsavedState from, List<CallJournal> locked) {
+    private static void refuseIfPart(AtomicUnit unit, Object part, CommitView from, List<CallJournal> locked) {
         boolean hasOwner = locked.stream()
-                .map(CallJournal::unsaved)
+                .map(CallJournal::forCommit)
                 .anyMatch(each -> (each.mayHave(part) || from.isClosed()) && each.has(part));
         if (isIn(from, part, unit, hasOwner)) {
             throw UnitChanges.notLocked(unit, part, from.object());
@@ -86,7 +86,7 @@ final class UnlockedParts {
      *     call runs on the unlocked object, it is assumed not to contain the part; if it does, it saves the change by
      *     itself, as after a journaled call
      */
-    static boolean isIn(UnsavedState state, Object part, AtomicUnit unit, boolean hasOwner) {
+    static boolean isIn(CommitView state, Object part, AtomicUnit unit, boolean hasOwner) {
         if (hasOwner) {
             return !state.isClosed() && isInIdle(state, part, unit);
         }
@@ -101,7 +101,7 @@ final class UnlockedParts {
      * Returns whether an object's state has a part, if its lock can be borrowed; otherwise false. Waits for the store's
      * background work, such as a checkpoint, but never for a call.
      */
-    private static boolean isInIdle(UnsavedState state, Object part, AtomicUnit unit) {
+    private static boolean isInIdle(CommitView state, Object part, AtomicUnit unit) {
         InstanceLock lock = state.object().lock();
         if (!unit.borrow(lock, IoThread.class::isInstance, state.object())) {
             return false;

@@ -7,6 +7,7 @@ import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -100,6 +101,14 @@ public final class ObjectContext {
         return lock;
     }
 
+    /**
+     * Returns whether this thread may change the object, for assertions. It holds the lock, or else the object's
+     * monitor: a call with the monitor runs without the lock if the lock's owner is waiting for that monitor.
+     */
+    public boolean isLocked() {
+        return lock.isHeldByCurrentThread() || Thread.holdsLock(Objects.requireNonNullElse(object(), lock));
+    }
+
     public Journal journal() {
         return journal;
     }
@@ -146,6 +155,7 @@ public final class ObjectContext {
 
     /** Swaps the objects of two contexts; the locks and journals stay. The caller holds both locks. */
     public void exchangeObjects(ObjectContext other) {
+        assert isLocked() && other.isLocked();
         WeakReference<Object> own = object;
         object = other.object;
         other.object = own;
@@ -177,6 +187,7 @@ public final class ObjectContext {
     }
 
     public void removedInUnit(boolean removed) {
+        assert isLocked();
         removedInUnit = removed;
     }
 
@@ -266,6 +277,7 @@ public final class ObjectContext {
 
     /** Notes that a call has ended within a call on another object, which can still roll it back. */
     public void endedUnsettled(boolean hasCompensation) {
+        assert isLocked();
         uncompensated = hasUncompensatedChanges() || !hasCompensation;
         unsettled.incrementAndGet();
     }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Durability;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.journal.LogIndex;
@@ -36,12 +37,16 @@ public final class CheckpointDirectory {
     private static final int LONGEST_RECORD = 64 << 10;
 
     private final LogIndex index;
+
+    @GuardedBy("this")
     private final Map<Identity, Entry> entries = new LinkedHashMap<>();
 
     /** The deletions that have not completed. */
+    @GuardedBy("this")
     private final List<Deleted> unfinished = new ArrayList<>();
 
     /** A journal position at or before the oldest entry; 0 if some entry is not in the journal. */
+    @GuardedBy("this")
     private long from = Long.MAX_VALUE;
 
     /**
@@ -147,6 +152,7 @@ public final class CheckpointDirectory {
      * Stores an entry. Data stored under the object's former names is reassigned to the object, unless a former name
      * later gets its own entry again.
      */
+    @GuardedBy("this")
     private void put(Identity identity, Entry entry) {
         if (!entry.isCalledAs(entries.put(identity, entry))) {
             for (String each : entry.formerNames()) {
@@ -178,6 +184,7 @@ public final class CheckpointDirectory {
         }
     }
 
+    @GuardedBy("this")
     private boolean isFormer(Identity identity) {
         for (Map.Entry<Identity, Entry> each : entries.entrySet()) {
             boolean isNamed = each.getValue().formerNames().contains(identity.name());
@@ -255,6 +262,7 @@ public final class CheckpointDirectory {
         return Math.min(needed, from);
     }
 
+    @GuardedBy("this")
     private void carry(Store store) {
         from = write(store, entries);
     }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckpointIndex {
     /** Oldest first, so that each checkpoint follows the one that it builds on. */
+    @GuardedBy("this")
     private final Map<Identity, List<StoredCheckpoint>> byObject = new HashMap<>();
 
     public synchronized void add(StoredCheckpoint generation) {

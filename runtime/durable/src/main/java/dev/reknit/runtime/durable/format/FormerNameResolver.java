@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.pack.PackedObject;
@@ -27,9 +28,11 @@ public final class FormerNameResolver {
     private final CheckpointDirectory directory;
 
     /** Maps each object of this process to the former names under which its data was found. */
+    @GuardedBy("this")
     private final Map<Identity, List<String>> past = new HashMap<>();
 
     /** The inverse of {@link #past}. */
+    @GuardedBy("this")
     private final Map<Identity, Identity> successors = new HashMap<>();
 
     FormerNameResolver(StoreIndex store) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
@@ -24,6 +25,8 @@ final class UnclaimedNames {
             Pattern.compile("([\\p{javaJavaIdentifierPart}]+\\.)*\\p{javaUpperCase}[\\p{javaJavaIdentifierPart}]*");
 
     private final StoreContext store;
+
+    @GuardedBy("this")
     private final Set<String> claimed = new HashSet<>();
 
     UnclaimedNames(StoreContext store) {

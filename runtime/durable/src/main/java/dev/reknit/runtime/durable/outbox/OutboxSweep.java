@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.outbox;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Delivery;
 import dev.reknit.runtime.durable.Identity;
@@ -50,7 +51,7 @@ public final class OutboxSweep {
     /** The keys to retry in the next pass; empty if the next pass searches the store instead. */
     private List<String> retries = List.of();
 
-    /** Guarded by this. */
+    @GuardedBy("this")
     private @Nullable Cancellable timer;
 
     private volatile boolean stopped;

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.outbox;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.context.ObjectContext;
@@ -31,13 +32,18 @@ public final class SharedDelivery<T> {
     private final String store;
     private final Environment environment;
 
-    /** Whether to scan for messages again. Guarded by this instance, as are the next three fields. */
+    /** Whether to scan for messages again. */
+    @GuardedBy("this")
     private boolean due;
 
     /** Whether the store has listed the object as having a due message. The listing may be wrong. */
+    @GuardedBy("this")
     private boolean isListed;
 
+    @GuardedBy("this")
     private int awaitedFailures = -1;
+
+    @GuardedBy("this")
     private @Nullable Thread worker;
 
     /** The task that records the last attempt; null if nothing remains to be recorded. Confined to the worker. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.pack;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -9,9 +10,11 @@ import java.util.concurrent.TimeUnit;
  * another object and so need a second lease. Thread-safe.
  */
 public final class PackLeases {
+    @GuardedBy("this")
     private Lease current = new Lease(Packs.NONE);
 
     /** The number of readers that still hold leases on packs that have been replaced. */
+    @GuardedBy("this")
     private int outdated;
 
     /** A lease of a set of packs. Each reader that has acquired the lease closes it once. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.registry;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.commands.CommandJournal;
@@ -36,6 +37,8 @@ public final class Durables {
     private final Homes homes;
     private final Map<Class<?>, KeyedObjects> keyed = new ConcurrentHashMap<>();
     private final Map<String, ObjectCache> caches = new ConcurrentHashMap<>();
+
+    @GuardedBy("this")
     private boolean closesWithStores;
 
     private Durables(Environment environment) {

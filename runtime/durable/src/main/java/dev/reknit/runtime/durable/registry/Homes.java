@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.registry;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.backup.BackupExtension;
 import dev.reknit.runtime.durable.compaction.Compactor;
@@ -34,7 +35,8 @@ final class Homes implements OtherStores {
     private final Environment environment;
     private final Supplier<Stores> stores;
     private final ObjectAssembly assembly;
-    /** Guarded by this, so that other threads see a store only once its transactions in doubt are resolved. */
+    /** Other threads see a store only once its transactions in doubt are resolved. */
+    @GuardedBy("this")
     private final Map<String, LocalHome> local = new HashMap<>();
 
     private final Map<String, SharedHome> shared = new ConcurrentHashMap<>();
@@ -87,6 +89,7 @@ final class Homes implements OtherStores {
         return known;
     }
 
+    @GuardedBy("this")
     private void start(DurableStore opened, @Nullable ClassLoader loader) {
         String name = opened.toString();
         try {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.registry;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
 import java.lang.ref.WeakReference;
 import java.util.LinkedHashSet;
@@ -29,13 +30,23 @@ final class PinnedObjects {
     private static final ThreadLocal<@Nullable Pin> LATEST = new ThreadLocal<>();
 
     private final long maxBytes;
-    /** The oldest first. Guarded by this, as are the fields below. */
+    /** The oldest first. */
+    @GuardedBy("this")
     private final Set<Pin> queue = new LinkedHashSet<>();
 
+    @GuardedBy("this")
     private long knownBytes;
+
+    @GuardedBy("this")
     private int unsavedCount;
+
+    @GuardedBy("this")
     private long growthBytes;
+
+    @GuardedBy("this")
     private int untilSample;
+
+    @GuardedBy("this")
     private @Nullable Pin sample;
 
     /** The place of an object in the queue. It does not keep the object reachable. */
@@ -104,6 +115,7 @@ final class PinnedObjects {
         }
     }
 
+    @GuardedBy("this")
     private void remove(Pin pin) {
         if (queue.remove(pin)) {
             knownBytes -= pin.bytes;
@@ -113,6 +125,7 @@ final class PinnedObjects {
         }
     }
 
+    @GuardedBy("this")
     private boolean isFull() {
         return knownBytes + unsavedCount * growthBytes > maxBytes;
     }

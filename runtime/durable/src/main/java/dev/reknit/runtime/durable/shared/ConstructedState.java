@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.shared;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.OpenPackages;
@@ -35,13 +36,17 @@ final class ConstructedState {
     };
 
     private final Object self;
+
+    @GuardedBy("this")
     private final List<Field> fields;
+
     private final @Nullable Object[] initial;
 
     /**
      * The field values immediately after the first recovery; null before that recovery, and again after the factory has
      * returned.
      */
+    @GuardedBy("this")
     private @Nullable Object @Nullable [] recovered;
 
     /** An image of the constructed state, since a log of commands may begin at that state, without a checkpoint. */
@@ -94,6 +99,7 @@ final class ConstructedState {
         }
     }
 
+    @GuardedBy("this")
     private @Nullable Object[] read() {
         @Nullable Object[] values = new Object[fields.size()];
         try {

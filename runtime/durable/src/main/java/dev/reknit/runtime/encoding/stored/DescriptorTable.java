@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.stored;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,11 +21,13 @@ public class DescriptorTable {
 
     public static final int FIRST = 2;
 
+    @GuardedBy("this")
     private final List<Descriptor> described = new ArrayList<>();
 
     /** The size of {@code described}. Volatile, so that journaled calls can read it without taking the lock. */
     private volatile int size;
 
+    @GuardedBy("this")
     private final Map<Descriptor, Integer> known = new HashMap<>();
 
     /** Adds a description, and returns its number. Stored descriptions must be added in their stored order. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store.internal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.DataFile;
@@ -36,8 +37,13 @@ public final class StagedFolder implements Folder {
 
     private final Folder store;
     private final Folder staging;
+
+    @GuardedBy("this")
     private final Set<String> original = new TreeSet<>();
+
     private final SortedMap<String, Source> files = new TreeMap<>();
+
+    @GuardedBy("this")
     private int created;
 
     /** The location of a file's bytes. It stays associated with the file when the file is renamed. */
@@ -205,6 +211,7 @@ public final class StagedFolder implements Folder {
         return file;
     }
 
+    @GuardedBy("this")
     private String nextName() {
         return StoreLayout.STAGED + ++created + SmallFiles.UNFINISHED;
     }
