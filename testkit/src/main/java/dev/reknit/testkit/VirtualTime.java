@@ -2,11 +2,13 @@ package dev.reknit.testkit;
 
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler;
+import dev.reknit.runtime.time.Simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * never runs a task itself: even a task that is due immediately waits for the next advance, which may be by
  * {@link Duration#ZERO}.
  *
+ * <p>The runs of workflows take part: the time stops whenever a run is due, and moves on once every run waits or has
+ * ended. A run in the background never moves the time itself. A step that stays blocked on something other than this
+ * clock for five seconds of real time is left behind.
+ *
  * <p>Thread-safe. If several threads advance time at once, the order of tasks is not deterministic; use
  * {@linkplain #manual() manual} time for such tests.
  */
@@ -40,6 +46,8 @@ public final class VirtualTime implements Clock, Scheduler {
      */
     private static final long ORIGIN = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(10);
 
+    private static final long POLL_MILLIS = 50;
+
     private final boolean autoAdvance;
 
     /** Guards all fields below. Threads that wait for time or for an event wait on this lock. */
@@ -48,6 +56,8 @@ public final class VirtualTime implements Clock, Scheduler {
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
     private final List<Throwable> failures = new ArrayList<>();
+
+    private final BackgroundWork background = new BackgroundWork(this, lock);
 
     /** The virtual time elapsed since creation. */
     private long nowNanos;
@@ -103,7 +113,9 @@ public final class VirtualTime implements Clock, Scheduler {
             throw new InterruptedException();
         }
         long due = dueAfter(nanos);
-        if (autoAdvance || moving.get() > 0) {
+        if (background.isInBackground()) {
+            background.await(nanos, () -> false);
+        } else if (isMovedBySleepers()) {
             moveTo(due, true);
         } else {
             waitUntil(due);
@@ -119,16 +131,18 @@ public final class VirtualTime implements Clock, Scheduler {
         if (nanos <= 0) {
             return;
         }
-        if (autoAdvance || moving.get() > 0) {
-            long due = dueAfter(nanos);
-            synchronized (lock) {
-                Task next = tasks.peek();
-                due = next == null ? due : Math.min(due, next.dueNanos());
-            }
-            advanceTo(due);
+        if (background.isInBackground()) {
+            background.park(() -> parkUntil(nanos));
+        } else if (isMovedBySleepers()) {
+            runTasksUpTo(Math.min(dueAfter(nanos), nextTask()));
         } else {
             parkUntil(nanos);
         }
+    }
+
+    @Override
+    public Optional<Simulation> simulation() {
+        return Optional.of(background);
     }
 
     @Override
@@ -143,7 +157,8 @@ public final class VirtualTime implements Clock, Scheduler {
     }
 
     /**
-     * Advances time and runs the tasks that fall due, including tasks that they schedule.
+     * Advances time and runs the tasks that fall due, including tasks that they schedule. Returns when every run of
+     * a workflow waits or has ended.
      *
      * @param by 0 or more; 0 runs the tasks that are already due
      * @throws IllegalArgumentException if {@code by} is negative; time does not advance in that case
@@ -156,18 +171,14 @@ public final class VirtualTime implements Clock, Scheduler {
     }
 
     /**
-     * Moves time forward to the task that is due next, and runs it and all others that are due then.
+     * Moves time forward to the task or run that is due next, and runs it and all others that are due then.
      *
      * @return false if no task is pending; time has not moved then
      */
     public boolean advanceToNext() {
-        long due;
-        synchronized (lock) {
-            Task next = tasks.peek();
-            if (next == null) {
-                return false;
-            }
-            due = next.dueNanos();
+        long due = background.settle();
+        if (due == Long.MAX_VALUE && pending().isEmpty()) {
+            return false;
         }
         advanceTo(due);
         return true;
@@ -188,10 +199,11 @@ public final class VirtualTime implements Clock, Scheduler {
         var future = stage.toCompletableFuture();
         var unused = future.whenComplete((value, failure) -> wake());
         while (!future.isDone()) {
-            if (!advanceToNext()) {
+            background.settle();
+            if (!future.isDone() && !advanceToNext()) {
                 synchronized (lock) {
-                    while (tasks.isEmpty() && !future.isDone()) {
-                        lock.wait();
+                    if (tasks.isEmpty() && !future.isDone()) {
+                        lock.wait(POLL_MILLIS); // A run may become due without a notification.
                     }
                 }
             }
@@ -210,7 +222,7 @@ public final class VirtualTime implements Clock, Scheduler {
         }
     }
 
-    /** Returns the number of threads waiting for time to advance; 0 if it is auto-advancing. */
+    /** Returns the number of threads waiting for time to advance. If it is auto-advancing, only runs wait. */
     public int sleepers() {
         synchronized (lock) {
             return sleepers;
@@ -242,7 +254,33 @@ public final class VirtualTime implements Clock, Scheduler {
         return "VirtualTime[now=" + now() + ", pending=" + pending() + ", sleepers=" + sleepers() + "]";
     }
 
-    private long dueAfter(long nanos) {
+    /** Returns whether a sleep of this thread moves the time, unless the thread runs work in the background. */
+    boolean isMovedBySleepers() {
+        return autoAdvance || moving.get() > 0;
+    }
+
+    long elapsedNanos() {
+        synchronized (lock) {
+            return nowNanos;
+        }
+    }
+
+    /** Returns when the next task is due; {@link Long#MAX_VALUE} if none is pending. */
+    long nextTask() {
+        synchronized (lock) {
+            Task next = tasks.peek();
+            return next == null ? Long.MAX_VALUE : next.dueNanos();
+        }
+    }
+
+    void countSleepers(int more) {
+        synchronized (lock) {
+            sleepers += more;
+            lock.notifyAll();
+        }
+    }
+
+    long dueAfter(long nanos) {
         synchronized (lock) {
             long due = nowNanos + Math.max(0, nanos);
             return due < 0 ? Long.MAX_VALUE : due;
@@ -250,6 +288,18 @@ public final class VirtualTime implements Clock, Scheduler {
     }
 
     private void advanceTo(long nanos) {
+        if (!background.hasSources()) {
+            runTasksUpTo(nanos);
+            return;
+        }
+        for (long next = background.settle();
+                elapsedNanos() < nanos || (next <= nanos && next != Long.MAX_VALUE);
+                next = background.settle()) {
+            runTasksUpTo(Math.min(next, nanos));
+        }
+    }
+
+    private void runTasksUpTo(long nanos) {
         try {
             moveTo(nanos, false);
         } catch (InterruptedException impossible) {
@@ -262,7 +312,7 @@ public final class VirtualTime implements Clock, Scheduler {
      *
      * @param sleeping whether an interrupt ends the advance, as it ends a sleep
      */
-    private void moveTo(long nanos, boolean sleeping) throws InterruptedException {
+    void moveTo(long nanos, boolean sleeping) throws InterruptedException {
         moving.set(moving.get() + 1);
         try {
             for (Task due = nextUpTo(nanos); due != null; due = nextUpTo(nanos)) {
@@ -282,6 +332,7 @@ public final class VirtualTime implements Clock, Scheduler {
             boolean due = next != null && next.dueNanos() <= nanos;
             nowNanos = Math.max(nowNanos, due ? next.dueNanos() : nanos);
             lock.notifyAll();
+            background.wakeUpTo(nowNanos);
             return due ? tasks.remove() : null;
         }
     }

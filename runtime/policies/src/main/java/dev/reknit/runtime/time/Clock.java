@@ -1,6 +1,7 @@
 package dev.reknit.runtime.time;
 
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -34,5 +35,10 @@ public interface Clock {
      */
     default void park(long nanos) {
         LockSupport.parkNanos(nanos);
+    }
+
+    /** Returns the means to coordinate other threads with this clock; empty unless it is simulated. */
+    default Optional<Simulation> simulation() {
+        return Optional.empty();
     }
 }
