@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
@@ -59,7 +58,7 @@ public class Checkout {
     @Workflow
     @Step
     void mail(@Key String order) {
-        Objects.requireNonNull(System.getenv("NO_SUCH_ADDRESS"), "the customer has no address");
+        throw new IllegalArgumentException("the customer has no address");
     }
 
     /** Adds many runs that fail, many that wait for their next attempt, and one that hangs. */
@@ -84,6 +83,8 @@ public class Checkout {
         Workflows.start(() -> checkout.place("declined", false, false));
         Workflows.start(() -> checkout.place("preorder-1", true, true));
         Workflows.start(() -> checkout.place("preorder-2", true, true));
+        Workflows.send("Checkout.place", "preorder-2", "gift wrap", true);
+        Workflows.send("Checkout.place", "never-placed", "gift wrap", true);
         outcome(blocked);
         outcome("declined");
         checkout.broken = false;

@@ -247,7 +247,9 @@ public final class RunsCommand implements Callable<Integer> {
 
     private int print(RunReader runs) {
         PrintWriter out = spec.commandLine().getOut();
-        boolean blocked = name == null || key == null ? list(runs, out) : show(RunTexts.report(runs, name, key), out);
+        boolean blocked = name == null || key == null
+                ? list(runs, out)
+                : show(RunTexts.report(runs, name, key), runs.unread(name, key), out);
         if (runs.isPaused()) {
             spec.commandLine().getErr().println("The store's workflows are paused. The action resume continues them.");
         }
@@ -305,7 +307,7 @@ public final class RunsCommand implements Callable<Integer> {
     }
 
     /** Shows a run, and returns whether it is blocked. */
-    private boolean show(Report report, PrintWriter out) {
+    private boolean show(Report report, List<RunReader.Unread> unread, PrintWriter out) {
         Run run = report.summary().run();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
@@ -313,12 +315,14 @@ public final class RunsCommand implements Callable<Integer> {
             all.put(
                     "records",
                     report.records().stream().map(RunsCommand::fields).toList());
+            all.put("unread", unread);
             out.println(Json.of(all));
         } else {
             String detail = detail(report.summary());
             out.println(RunTexts.label(run.name(), run.key()) + ", version " + run.version() + ", " + word(run.state())
                     + (detail.isEmpty() ? "" : ": " + detail));
             printRecords(report.records(), out);
+            printUnread(unread, out);
         }
         return run.state() == RunState.BLOCKED;
     }
@@ -343,6 +347,15 @@ public final class RunsCommand implements Callable<Integer> {
         if (!trace.isEmpty()) {
             out.println();
             trace.lines().forEach(line -> out.println(Texts.plain(line.replace("\t", "    "))));
+        }
+    }
+
+    private static void printUnread(List<RunReader.Unread> unread, PrintWriter out) {
+        if (!unread.isEmpty()) {
+            Table table = new Table("SENT", "UNREAD MESSAGE");
+            unread.forEach(each -> table.add(time(each.sent()), Texts.plain(each.name())));
+            out.println();
+            table.print(out);
         }
     }
 

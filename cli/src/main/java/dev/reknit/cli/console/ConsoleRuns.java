@@ -30,9 +30,12 @@ final class ConsoleRuns {
             Report report = RunTexts.report(runs, query.text("name"), query.text("key"));
             List<Detail> records = report.records();
             int omitted = Math.max(0, records.size() - MAX_RECORDS);
+            List<RunReader.Unread> unread = runs.unread(query.text("name"), query.text("key"));
             return page.verbatim("run", row(report.summary()))
                     .with("actions", actions(report))
                     .with("omitted", omitted)
+                    .with("unreadCount", unread.size())
+                    .with("unread", unread.stream().limit(PAGE).toList())
                     .with("records", records.subList(omitted, records.size()));
         }
         List<Summary> found = runs.search(selection(query), PAGE + 1);

@@ -8,19 +8,26 @@ import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
 import dev.reknit.workflow.internal.RunStore.Count;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds the runs that need attention, and groups them by workflow and exception for the overview. */
+/** Finds the runs that need attention, and groups them by workflow, step and exception message for the overview. */
 final class RunProblems {
     /** The number of runs that are read in each state. */
     private static final int SAMPLE = 200;
 
     private static final int MAX_EXECUTING = 2_000;
+
+    /** The number of lines for one workflow and kind of problem. Messages may differ in every run. */
+    private static final int MAX_GROUPS = 6;
+
     private static final long RECENT_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long HANGING_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long HANDOVER_MILLIS = TimeUnit.SECONDS.toMillis(5);
@@ -113,15 +120,15 @@ final class RunProblems {
     }
 
     private void add(boolean isError, Sample sample, Predicate<Summary> condition, String ofOne, String ofMany) {
-        Map<List<String>, List<Summary>> groups = sample.runs.stream()
-                .filter(condition)
-                .collect(Collectors.groupingBy(
-                        each -> List.of(each.run().name(), each.step(), each.error()),
-                        LinkedHashMap::new,
-                        Collectors.toList()));
-        for (List<Summary> group : groups.values()) {
-            Run newest = group.get(0).run();
-            String detail = ConsoleRuns.detail(group.get(0));
+        for (List<Summary> group : groups(sample.runs.stream().filter(condition).toList())) {
+            Summary example = group.get(0);
+            Run newest = example.run();
+            String detail =
+                    (newest.state() == RunState.FAILED && !example.step().isEmpty()
+                                    ? "in " + example.step() + ": "
+                                    : "")
+                            + ConsoleRuns.detail(example);
+            boolean isMixed = group.stream().map(RunProblems::cause).distinct().count() > 1;
             if (group.size() == 1) {
                 String title = "Run " + newest.key() + " of " + newest.name() + " " + ofOne;
                 found.add(new Problem(
@@ -135,10 +142,39 @@ final class RunProblems {
                 found.add(new Problem(
                         isError,
                         title,
-                        "For example " + newest.key() + ": " + detail,
+                        (isMixed ? "For various reasons, such as " : "For example ") + newest.key() + ": " + detail,
                         Map.of("store", store, "workflow", newest.name(), "state", state, "hours", hours)));
             }
         }
+    }
+
+    /** Groups runs by their cause, the largest groups of each workflow first. Its smallest groups become one. */
+    private static List<List<Summary>> groups(List<Summary> runs) {
+        List<List<Summary>> all = new ArrayList<>();
+        for (List<Summary> ofWorkflow : groupBy(runs, each -> each.run().name())) {
+            List<List<Summary>> groups = groupBy(ofWorkflow, RunProblems::cause);
+            groups.sort(Comparator.comparingInt(each -> -each.size()));
+            int separate = groups.size() <= MAX_GROUPS ? groups.size() : MAX_GROUPS - 1;
+            all.addAll(groups.subList(0, separate));
+            if (separate < groups.size()) {
+                all.add(groups.stream().skip(separate).flatMap(List::stream).toList());
+            }
+        }
+        return all;
+    }
+
+    private static List<List<Summary>> groupBy(List<Summary> runs, Function<Summary, Object> key) {
+        return new ArrayList<>(runs.stream()
+                .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+                .values());
+    }
+
+    /** Returns the step, exception and message of a run. Its own key does not distinguish a message. */
+    private static List<String> cause(Summary summary) {
+        Run run = summary.run();
+        String message =
+                summary.message().replaceAll("(?<![\\p{L}\\d])" + Pattern.quote(run.key()) + "(?![\\p{L}\\d])", "");
+        return List.of(summary.step(), run.state() == RunState.BLOCKED ? run.reason() : "", summary.error(), message);
     }
 
     private void addIfOverdue(Count count) {

@@ -21,7 +21,9 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -42,6 +44,7 @@ public final class SavedRuns implements RunReader {
 
     private final NavigableMap<Id, Report> runs =
             new TreeMap<>(Comparator.comparing(Id::name).thenComparing(Id::key));
+    private final Map<Id, List<Unread>> unread = new HashMap<>();
     private final String holder;
     private boolean paused;
 
@@ -106,6 +109,8 @@ public final class SavedRuns implements RunReader {
         paused |= Boolean.parseBoolean(shard.text("paused")) || shard.hasElements("restored");
         Map<StateNode, StateNode> histories = shard.map("records");
         Map<StateNode, StateNode> owners = shard.map("owners");
+        Map<Id, List<RunStore.Message>> messages = messages(shard);
+        messages.forEach((id, sent) -> unread.put(id, Operations.unread(sent, List.of())));
         for (StateNode each : shard.map("runs").values()) {
             Fields row = new Fields(state, each);
             StoredRun run = run(row);
@@ -116,10 +121,32 @@ public final class SavedRuns implements RunReader {
                             .toList();
             StoredRecord last = records.isEmpty() ? null : records.get(records.size() - 1);
             String owner = owners.containsKey(row.get("id")) ? holder : "";
-            runs.put(
-                    new Id(run.name(), run.key()),
-                    Operations.describe(new RunStore.Row(run, last, owner, null), records));
+            Id id = new Id(run.name(), run.key());
+            runs.put(id, Operations.describe(new RunStore.Row(run, last, owner, null), records));
+            unread.computeIfPresent(id, (any, all) -> Operations.unread(messages.getOrDefault(id, List.of()), records));
         }
+    }
+
+    /** Returns the messages of a shard, without their payloads. */
+    private static Map<Id, List<RunStore.Message>> messages(Fields shard) {
+        Map<Id, List<RunStore.Message>> messages = new HashMap<>();
+        for (StateNode ofKey : shard.has("letters") ? shard.map("letters").values() : List.<StateNode>of()) {
+            for (StateNode each :
+                    ((StateNode.Entries) shard.state.resolved(ofKey)).entries().values()) {
+                Fields row = new Fields(shard.state, each);
+                Id id = new Id(row.text("name"), row.text("key"));
+                messages.computeIfAbsent(id, any -> new ArrayList<>())
+                        .add(new RunStore.Message(
+                                UUID.fromString(row.text("id")),
+                                id.name,
+                                id.key,
+                                row.text("topic"),
+                                row.number("sent"),
+                                row.number("expires"),
+                                new byte[0]));
+            }
+        }
+        return messages;
     }
 
     private static StoredRun run(Fields row) {
@@ -186,6 +213,11 @@ public final class SavedRuns implements RunReader {
     }
 
     @Override
+    public List<Unread> unread(String name, String key) {
+        return unread.getOrDefault(new Id(name, key), List.of());
+    }
+
+    @Override
     public boolean isPaused() {
         return paused;
     }
@@ -204,13 +236,13 @@ public final class SavedRuns implements RunReader {
             return Long.parseLong(text(name));
         }
 
-        /**
-         * Returns whether a collection field exists and is not empty. An earlier release may have saved the object
-         * without the field.
-         */
+        /** Returns whether a field exists. An earlier release may have saved the object without the field. */
+        boolean has(String name) {
+            return ((StateNode.Fields) state.resolved(object)).fields().containsKey(name);
+        }
+
         boolean hasElements(String name) {
-            return ((StateNode.Fields) state.resolved(object)).fields().containsKey(name)
-                    && !((StateNode.Elements) get(name)).elements().isEmpty();
+            return has(name) && !((StateNode.Elements) get(name)).elements().isEmpty();
         }
 
         Map<StateNode, StateNode> map(String name) {

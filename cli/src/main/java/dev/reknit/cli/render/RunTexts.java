@@ -8,12 +8,15 @@ import dev.reknit.workflow.internal.RunReader.Activity;
 import dev.reknit.workflow.internal.RunReader.Report;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
+import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Describes the activity of a run, or why it has stopped, for the command line and the console. */
 public final class RunTexts {
+    private static final int MAX_NAMES = 10;
+
     private RunTexts() {}
 
     /** Returns the situation of a run, with times in the given format. */
@@ -60,7 +63,16 @@ public final class RunTexts {
     public static Report report(RunReader runs, String name, String key) {
         Report report = runs.report(name, key);
         if (report == null) {
-            throw new CannotException("There is no run " + label(name, key) + ". It may have ended and expired.");
+            List<RunReader.Unread> unread = runs.unread(name, key);
+            String names = unread.stream()
+                    .map(each -> Texts.plain(each.name()))
+                    .distinct()
+                    .limit(MAX_NAMES)
+                    .collect(Collectors.joining(", "));
+            throw new CannotException("There is no run " + label(name, key) + ". It may have ended and expired."
+                    + (unread.isEmpty()
+                            ? ""
+                            : " Unread messages for that key: " + unread.size() + " (" + names + ")."));
         }
         return report;
     }

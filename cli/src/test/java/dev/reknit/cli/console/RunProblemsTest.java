@@ -8,7 +8,9 @@ import dev.reknit.workflow.internal.RunReader.Activity;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The problems that take minutes to arise. */
@@ -62,5 +64,38 @@ class RunProblemsTest {
                         "Run orphan of order has no live owner",
                         "Runs of order, version 1, are overdue");
         assertThat(problems.get(0).detail()).isEqualTo("in charge since 3 h ago; in process 7 on web-2");
+    }
+
+    private Summary failed(String key, String step, String message) {
+        Run run = new Run("order", key, 1, RunState.FAILED, now, now, false, "java.lang.IllegalStateException");
+        return new Summary(run, Activity.NONE, now, step, 0, 0, run.reason(), message, "");
+    }
+
+    @Test
+    void failuresOfOneClass_areGroupedByStepAndMessage() {
+        List<Summary> runs = new ArrayList<>();
+        IntStream.range(0, 4).forEach(i -> runs.add(failed("b" + i, "book", "ledger database is read-only")));
+        IntStream.range(0, 5).forEach(i -> runs.add(failed("c" + i, "charge", "card declined for c" + i)));
+        IntStream.range(0, 2).forEach(i -> runs.add(failed("d" + i, "charge", "ledger database is read-only")));
+
+        assertThat(RunProblems.of(new Given(runs), "default"))
+                .map(each ->
+                        each.title().charAt(0) + " " + each.detail().replace("java.lang.IllegalStateException: ", ""))
+                .containsExactly(
+                        "5 For example c0: in charge: card declined for c0",
+                        "4 For example b0: in book: ledger database is read-only",
+                        "2 For example d0: in charge: ledger database is read-only");
+    }
+
+    @Test
+    void messagesThatDifferInEachRun_takeAFewLines() {
+        List<Summary> runs = IntStream.range(0, 50)
+                .mapToObj(i -> failed("k" + i, "charge", "request " + i))
+                .toList();
+
+        assertThat(RunProblems.of(new Given(runs), "default")).hasSize(6).last().satisfies(rest -> {
+            assertThat(rest.title()).startsWith("45 runs of order");
+            assertThat(rest.detail()).startsWith("For various reasons");
+        });
     }
 }

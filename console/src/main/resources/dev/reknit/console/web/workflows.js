@@ -110,7 +110,7 @@ function listing({runs, hasMore}, selection, isLaterPage, action) {
 }
 
 /** A record has one time, so its bar spans the interval since the previous record, including any wait. */
-function timeline({run, records, omitted, actions}, action) {
+function timeline({run, records, omitted, actions, unread, unreadCount}, action) {
   const rows = records.map((each, index) =>
     ({...each, ...each.entry, from: (records[index - 1] ?? each).entry.time}));
   const share = millis => `${100 * Math.max(0, millis) / Math.max(1, rows.at(-1).time - rows[0].time)}%`;
@@ -133,6 +133,10 @@ function timeline({run, records, omitted, actions}, action) {
         style: {marginLeft: share(each.from - rows[0].time), width: share(each.time - each.from)},
       })),
     }, 'The run has no records.'),
+    unreadCount > 0 && [
+      alert(`${number(unreadCount)} ${unreadCount === 1 ? 'message is' : 'messages are'} unread.`),
+      table(unread, {'Sent': each => when(each.sent), 'Unread message': each => each.name}, ''),
+    ],
     actions.map(verb => note(action(verb))),
     div({class: 'traces'}, traces.map(each => details({open: each === traces.at(-1)},
       summary(`Stack trace of ${step(each) || 'the run'}, ${dateTime(each.time)}`), pre({class: 'trace'}, each.trace)))),

@@ -15,6 +15,7 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStoreLocator;
 import dev.reknit.workflow.internal.RunStoreProvider;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -50,12 +51,37 @@ public final class JdbcRunStoreProvider implements RunStoreProvider, RunStoreLoc
                     "insert into reknit_run_store values (?, ?, false) on conflict do nothing",
                     shared.name(),
                     UUID.randomUUID()));
+            upgradeIndex(database);
             UUID id = Objects.requireNonNull(find(database, shared.name()));
             return new PostgresRunStore(
                     database, id, shared.lease(), shared.settings().keys());
         } catch (IOException e) {
             throw new StoreException("Cannot open the runs in " + shared + ": " + e.getMessage() + ".", e);
         }
+    }
+
+    /**
+     * Replaces the index of earlier releases by the one that has the workflow. Claims work with either, so this gives way
+     * to open transactions, and is repeated by the next start.
+     */
+    private static void upgradeIndex(Database database) throws IOException {
+        String isOld = "select count(to_regclass('reknit_run_active'))";
+        if (!database.mayCreate() || database.execute((connection, again) -> Sql.number(connection, isOld)) == 0) {
+            return;
+        }
+        database.execute((connection, again) -> {
+            try {
+                Sql.execute(
+                        connection,
+                        "do $$ begin set local lock_timeout = '1s';"
+                                + " lock table reknit_run; create index if not exists reknit_run_due on reknit_run"
+                                + " (store, name, version, due) where state in ('RUNNING', 'WAITING', 'UNDOING');"
+                                + " drop index if exists reknit_run_active; end $$");
+                return true;
+            } catch (SQLException busyOrNotOwner) {
+                return false;
+            }
+        });
     }
 
     @Override

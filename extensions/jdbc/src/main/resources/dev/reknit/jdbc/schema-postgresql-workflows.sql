@@ -26,8 +26,10 @@ create table if not exists reknit_run (
     ticket bigint not null,
     unique (name, key, store)
 );
-create index if not exists reknit_run_active on reknit_run (store, due) where state in ('RUNNING', 'WAITING', 'UNDOING');
+create index if not exists reknit_run_due on reknit_run (store, name, version, due) where state in ('RUNNING', 'WAITING', 'UNDOING');
 create index if not exists reknit_run_ended on reknit_run (store, due) where state in ('DONE', 'FAILED', 'CANCELLED');
+-- Earlier releases have this index in place of reknit_run_due.
+drop index if exists reknit_run_active;
 
 -- The history of each run. The key id is empty unless the payload is encrypted.
 create table if not exists reknit_step (

@@ -2,7 +2,10 @@ package dev.reknit.workflow;
 
 import org.jspecify.annotations.Nullable;
 
-/** Replaces an exception whose state cannot be recorded, both in the first execution and in each replay. */
+/**
+ * Stands for a recorded exception that cannot be restored: the outcome of a failed run whose exception class is gone, or
+ * an exception that an earlier release recorded without its class.
+ */
 public final class StepFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -17,8 +17,14 @@ public interface WorkflowRun {
     /** Returns why the run is blocked, failed or cancelled, with the exception's message; otherwise an empty string. */
     String reason();
 
+    /** Returns where the run is. Reads its whole history. */
+    default RunProgress progress() {
+        throw new UnsupportedOperationException("progress");
+    }
+
     /**
-     * Waits for the end, and returns the result or throws the exception of the workflow method, even a checked one.
+     * Waits for the end, and returns the result or throws the exception of the workflow method, even a checked one. In a
+     * test, the timeout passes in virtual time.
      *
      * @throws WorkflowException if the run is blocked or cancelled, or has not ended in time
      */

@@ -64,6 +64,43 @@ public final class Workflows {
     }
 
     /**
+     * Returns whether the current run takes a change of its workflow's body, so that one method serves old and new runs.
+     * A run takes the patch when it first reaches this call, unless it may have passed this point under code without
+     * the patch. The answer is recorded, and is the same for each call with that name in the run. In a shared store, a
+     * process whose code lacks the patch leaves such a run to the others.
+     *
+     * <pre>{@code
+     * reserve(order);
+     * if (Workflows.patched("screening")) {
+     *     screen(order);
+     * }
+     * }</pre>
+     *
+     * @param name identifies the change within its workflow
+     */
+    public static boolean patched(String name) {
+        return Engines.patched(name, true);
+    }
+
+    /**
+     * Like {@link #patched(String)}, with a way back.
+     *
+     * @param enabled whether further runs take the patch; it may change at any time, and differ between processes. Runs
+     *     that have taken the patch keep it
+     */
+    public static boolean patched(String name, boolean enabled) {
+        return Engines.patched(name, enabled);
+    }
+
+    /**
+     * Returns whether the body of a workflow is repeating code that it has executed before, for example to omit a log
+     * line. Steps and their arguments must not depend on the answer. Returns false in a step, and outside of a run.
+     */
+    public static boolean isReplaying() {
+        return Engines.isReplaying();
+    }
+
+    /**
      * Sends a message to the run of a served workflow. The message is durable on return, or commits with the
      * surrounding transaction. If the run does not exist yet, the message is kept for it for the time given by
      * {@link dev.reknit.Workflow#keep}.

@@ -14,16 +14,24 @@ import java.util.function.BiConsumer;
 public final class DeployedNode {
     private static BiConsumer<String, String> effects = (key, step) -> {};
 
-    private final boolean changed;
+    private final Code code;
 
-    private DeployedNode(boolean changed) {
-        this.changed = changed;
+    /** The releases of the workflow. All but the first insert a step, and keep the version. */
+    public enum Code {
+        OLD,
+        UNGUARDED,
+        PATCHED,
+        PATCH_DISABLED
+    }
+
+    private DeployedNode(Code code) {
+        this.code = code;
     }
 
     /** Serves the default store until the input ends, and passes the key and name of each step to a writer of rows. */
-    public static void serve(boolean changed, BiConsumer<String, String> writer) {
+    public static void serve(Code code, BiConsumer<String, String> writer) {
         effects = writer;
-        DeployedNode node = new DeployedNode(changed);
+        DeployedNode node = new DeployedNode(code);
         Workflows.Serving serving = Workflows.serve(node);
         try (serving) {
             System.out.println(WorkflowNode.MARK + "ready");
@@ -46,11 +54,10 @@ public final class DeployedNode {
         System.out.println(WorkflowNode.MARK + "outcome " + key + " done");
     }
 
-    /** The changed code inserts a step, although it keeps its version. */
     @Workflow(name = "order", keep = "365d")
     void order(@Key String key) {
         act(key, "reserve");
-        if (changed) {
+        if (code == Code.UNGUARDED || (code != Code.OLD && Workflows.patched("screening", code == Code.PATCHED))) {
             screen(key);
         }
         Workflows.receive("paid", Boolean.class, Duration.ofDays(300)).orElseThrow();

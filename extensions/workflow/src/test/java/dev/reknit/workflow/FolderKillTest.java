@@ -37,9 +37,17 @@ class FolderKillTest extends KillSuite {
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void seededDefect_forgottenMessage() throws Exception {
-        seedDefect(ENGINE + "Waits", "received.add(new UUID(id.getLong(), id.getLong()));", "");
+        seedDefect(ENGINE + "Waits", "received.add(Objects.requireNonNull(messageId(record.payload())));", "");
         assertThatThrownBy(this::killAtEachRecordOfAReceiver_losesAndRepeatsNoMessage)
                 .hasMessageContaining("messages of");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void seededDefect_orderOfTheProcess() throws Exception {
+        seedDefect(ENGINE + "TableOrder", "keys.size() < 2", "keys.size() < 99");
+        assertThatThrownBy(this::killsInLoopsOverSetsAndEnumKeyedMaps_changeNoOrder)
+                .hasMessageContaining("is blocked");
     }
 
     @Test

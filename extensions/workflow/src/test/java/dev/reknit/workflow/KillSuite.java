@@ -173,6 +173,26 @@ public abstract class KillSuite {
         }
     }
 
+    /** Each JVM has its own order for {@code Set.of}, and its own hash codes for enum constants. */
+    @Test
+    public void killsInLoopsOverSetsAndEnumKeyedMaps_changeNoOrder() throws Exception {
+        NodeProcess node = launch();
+        assertThat(node.ask("reply k")).isEqualTo("ACCEPTED");
+        for (int record : List.of(12, 26)) {
+            node.send("stop k after" + record, "invite k");
+            NodeProcess running = node;
+            StoreFixture.until(() -> !running.lines("stopped").isEmpty()
+                    || !running.lines("outcome k The run").isEmpty());
+            assertThat(node.lines("stopped"))
+                    .as("outcomes: %s", node.lines("outcome"))
+                    .hasSize(1);
+            node = replace(node);
+        }
+
+        assertThat(node.ask("invite k")).isEqualTo("26");
+        assertThat(effects("mail", "k")).hasSize(26);
+    }
+
     /** Each process dies in the first run, before the others have made progress. */
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")

@@ -53,18 +53,20 @@ public abstract class OperationSuite extends DeskFixture {
         environment.add(
                 (Listener) event -> Stream.ofNullable(LoggedFailure.of(event)).forEach(logged::add));
         AtomicReference<String> address = new AtomicReference<>();
-        desk.work = () -> address.get().strip();
+        desk.work = () -> address.get() == null
+                ? fail(new IOException("no address"))
+                : address.get().strip();
         resume();
         WorkflowRun run = Workflows.start(() -> desk.narrow(1));
         until(() -> !logged.isEmpty());
 
-        assertThat(logged).singleElement().isInstanceOf(NullPointerException.class);
-        assertThat(run.reason()).startsWith("java.lang.NullPointerException: Cannot invoke \"String.strip()\"");
+        assertThat(logged).singleElement().isInstanceOf(IOException.class);
+        assertThat(run.reason()).isEqualTo("java.io.IOException: no address");
         assertThat(new Operations(store).report("narrow", "1").records())
                 .last()
                 .extracting(RunReader.Detail::trace)
                 .asString()
-                .contains("String.strip()", "at dev.reknit.workflow.OperationSuite");
+                .contains("no address", "at dev.reknit.workflow.OperationSuite");
         assertThat(store.find("narrow", "1").due() - store.now())
                 .isGreaterThan(Duration.ofDays(29).toMillis());
 
@@ -118,14 +120,6 @@ public abstract class OperationSuite extends DeskFixture {
         resume();
         awaitState("script", "k", RunState.DONE);
         assertThat(script.calls).containsExactly("pay a");
-    }
-
-    @Test
-    public void sameExceptionFromAStep_stillCompensates() {
-        script.code = () -> script.pay("a") + script.act(() -> fail(new NullPointerException("of a step")));
-        crash(2, true, this::run);
-        assertThatThrownBy(this::run).isInstanceOf(NullPointerException.class);
-        assertThat(script.calls).endsWith("refund paid a");
     }
 
     @Test

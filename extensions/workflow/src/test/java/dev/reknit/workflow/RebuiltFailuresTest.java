@@ -8,24 +8,31 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.workflow.internal.FailureCodec;
 import java.io.IOException;
 import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.client.HttpClientErrorException;
 
-/** An exception keeps its state, or is replaced. The weaver's warning about a catch that would miss relies on it. */
+/** An exception keeps its class, and all of its state that can be recorded. */
 @SuppressWarnings("serial")
 class RebuiltFailuresTest extends FolderFixture {
     private final AtomicInteger keys = new AtomicInteger();
@@ -88,6 +95,31 @@ class RebuiltFailuresTest extends FolderFixture {
         }
     }
 
+    static final class Detail {
+        final String code = String.valueOf("E7");
+        final Thread worker = Thread.currentThread();
+    }
+
+    static final class Detailed extends Exception {
+        final List<Detail> details = List.of(new Detail());
+    }
+
+    static final class SelfWriting extends Exception {
+        int code = 7;
+
+        SelfWriting() {
+            super("own");
+        }
+
+        private void writeObject(ObjectOutputStream out) throws IOException {
+            out.writeInt(code);
+        }
+
+        private void readObject(ObjectInputStream in) throws IOException {
+            code = in.readInt();
+        }
+    }
+
     @BeforeEach
     void openStore() {
         open("store");
@@ -112,6 +144,7 @@ class RebuiltFailuresTest extends FolderFixture {
                 batch,
                 new NoSuchFileException("from", "to", "reason"),
                 new URISyntaxException("a b", "space", 1),
+                new java.util.IllegalFormatConversionException('d', String.class),
                 new Tolerant(Thread.currentThread()),
                 new Saved(new Desk.Approval("ann", 5)))) {
             Throwable seen = recorded(each);
@@ -147,26 +180,100 @@ class RebuiltFailuresTest extends FolderFixture {
     }
 
     @Test
-    void exceptionThatWouldLoseState_isReplacedByOneThatSaysSo() throws Exception {
-        assertThat(recorded(new Opaque(Thread.currentThread())))
-                .isInstanceOf(StepFailedException.class)
-                .hasMessageContainingAll("Opaque", "cannot be recorded: it holds a java.lang.Thread");
-        for (Exception each :
-                List.of(new Forgetful(), new Holding(new byte[1 << 20]), new IOException("x".repeat(1 << 20)))) {
-            assertThat(recorded(each))
-                    .isInstanceOf(StepFailedException.class)
-                    .hasMessageContaining("cannot be recorded");
-        }
+    void valueThatCannotBeRecorded_isLeftOut() throws Exception {
+        Opaque opaque = (Opaque) recorded(new Opaque(Thread.currentThread()));
+        assertThat(opaque).hasMessage(Thread.currentThread().getName());
+        assertThat(opaque.thread).isNull();
+        assertThat(((Forgetful) recorded(new Forgetful())).text).isNull();
+        assertThat(((Holding) recorded(new Holding(new byte[1 << 20]))).value).isNull();
+        assertThat(((Holding) recorded(new Holding(List.of(1, Thread.currentThread())))).value)
+                .isEqualTo(Arrays.asList(1, null));
+        assertThat(recorded(new IOException("x".repeat(1 << 20))))
+                .isInstanceOf(IOException.class)
+                .hasMessageStartingWith("xxx");
     }
 
     @Test
-    void causeThatWouldLoseState_isReplacedAlone() throws Exception {
+    void causesAndSuppressedExceptions_keepTheirClasses_alsoInACycle() throws Exception {
         Exception root = new SQLException("root", "08006");
         Exception opaque = new Opaque(Thread.currentThread());
         opaque.initCause(root);
-        Throwable seen = recorded(new IOException("outer", opaque));
-        assertThat(seen).isInstanceOf(IOException.class).cause().isInstanceOf(StepFailedException.class);
+        Exception outer = new IOException("outer", opaque);
+        root.initCause(outer);
+        outer.addSuppressed(new InvocationTargetException(new java.text.ParseException("at", 7)));
+
+        Throwable seen = recorded(outer);
+
+        assertThat(seen).isInstanceOf(IOException.class).cause().isInstanceOf(Opaque.class);
         assertThat(((SQLException) seen.getCause().getCause()).getSQLState()).isEqualTo("08006");
+        assertThat(((java.text.ParseException) seen.getSuppressed()[0].getCause()).getErrorOffset())
+                .isEqualTo(7);
+        assertThat(recorded(new IOException()).initCause(root)).hasCause(root);
+    }
+
+    @Test
+    void longChainOfCauses_isCut() throws Exception {
+        Exception chain = new IOException("root");
+        for (int i = 0; i < 500; i++) {
+            chain = new SQLException("x".repeat(50_000), chain);
+        }
+        assertThat(recorded(chain)).isInstanceOf(SQLException.class).hasCauseInstanceOf(SQLException.class);
+    }
+
+    @Test
+    void exceptionOfSpring_keepsItsStatusHeadersAndBody_butNoCookie() throws Exception {
+        HttpHeaders headers = new HttpHeaders();
+        headers.add("Retry-After", "5");
+        headers.add("Set-Cookie", "session=1");
+
+        var seen = (HttpClientErrorException.NotFound) recorded(HttpClientErrorException.create(
+                HttpStatus.NOT_FOUND,
+                "Not Found",
+                headers,
+                "gone".getBytes(StandardCharsets.UTF_8),
+                StandardCharsets.UTF_8));
+
+        assertThat(seen.getStatusCode()).isSameAs(HttpStatus.NOT_FOUND);
+        assertThat(seen.getResponseBodyAsString()).isEqualTo("gone");
+        assertThat(seen.getResponseHeaders().getFirst("retry-after")).isEqualTo("5");
+        assertThat(seen.getResponseHeaders().getFirst("Set-Cookie")).isNull();
+    }
+
+    @Test
+    void plainObjectOfADeclaredType_isCopiedFieldByField() throws Exception {
+        Detail detail = ((Detailed) recorded(new Detailed())).details.get(0);
+        assertThat(detail.code).isEqualTo("E7");
+        assertThat(detail.worker).isNull();
+    }
+
+    @Test
+    void exceptionWithItsOwnSerializedForm_keepsItsClassAndFields() throws Exception {
+        assertThat(recorded(new SelfWriting()))
+                .isInstanceOf(SelfWriting.class)
+                .hasMessage("own")
+                .hasFieldOrPropertyWithValue("code", 7);
+        assertThat(recorded(new java.util.InvalidPropertiesFormatException("bad")))
+                .isInstanceOf(java.util.InvalidPropertiesFormatException.class)
+                .hasMessage("bad");
+    }
+
+    @Test
+    void renamedExceptionWithARenamedAndWidenedField_isRestored() throws Exception {
+        String old = "public class Bank { static class Declined extends Exception { int code = 7; }"
+                + " public static Exception charge() { return new Declined(); } }";
+        String renamed =
+                "import dev.reknit.FormerNames; public class Bank { @FormerNames(\"Bank$Declined\") static class Refused"
+                        + " extends Exception { @FormerNames(\"code\") Long reason; }"
+                        + " public static Exception charge() { return new Refused(); } }";
+        try (URLClassLoader before = compile("before", "Bank", old);
+                URLClassLoader after = compile("after", "Bank", renamed)) {
+            Throwable failure =
+                    (Throwable) before.loadClass("Bank").getMethod("charge").invoke(null);
+
+            assertThat(FailureCodec.copy(failure, before, after))
+                    .isInstanceOf(after.loadClass("Bank$Refused"))
+                    .hasFieldOrPropertyWithValue("reason", 7L);
+        }
     }
 
     @Test
@@ -186,10 +293,14 @@ class RebuiltFailuresTest extends FolderFixture {
     }
 
     private URLClassLoader compile(String version, String members) throws IOException {
-        Path folder = Files.createDirectory(root.resolve(version));
         String source = "public class Declined extends Exception { int code = 7; " + members
                 + " public String getMessage() { return \"code \" + code; } }";
-        Javac.compile(Files.writeString(folder.resolve("Declined.java"), source), folder.toString());
+        return compile(version, "Declined", source);
+    }
+
+    private URLClassLoader compile(String version, String name, String source) throws IOException {
+        Path folder = Files.createDirectory(root.resolve(version));
+        Javac.compile(Files.writeString(folder.resolve(name + ".java"), source), System.getProperty("java.class.path"));
         return new URLClassLoader(new URL[] {folder.toUri().toURL()});
     }
 
@@ -201,13 +312,11 @@ class RebuiltFailuresTest extends FolderFixture {
                 throw new IllegalStateException();
             }
         };
-        assertThat(recorded(broken))
-                .isInstanceOf(StepFailedException.class)
-                .hasMessageContaining("getMessage() has thrown");
+        assertThat(recorded(broken).getClass()).isSameAs(broken.getClass());
     }
 
     @Test
     void classThatReadsItself_isNeverDeserialized() throws Exception {
-        assertThat(recorded(new Holding(new SelfReading()))).isInstanceOfAny(StepFailedException.class, Holding.class);
+        assertThat(((Holding) recorded(new Holding(new SelfReading()))).value).isNull();
     }
 }

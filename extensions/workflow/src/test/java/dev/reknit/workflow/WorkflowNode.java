@@ -12,8 +12,12 @@ import dev.reknit.workflow.internal.Registration;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.time.DayOfWeek;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -76,6 +80,8 @@ public final class WorkflowNode {
                         return "started";
                     });
                 case "collect" -> collect(key);
+                case "invite" -> invite(key, Set.of("ann", "bob", "cy", "dee", "eve"), rota());
+                case "reply" -> Workflows.send("invite", key, "reply", Map.copyOf(rota()));
                 case "send" ->
                     Script.atomically(() -> {
                         Delivery delivery =
@@ -125,6 +131,31 @@ public final class WorkflowNode {
         reserve(key, second);
         return first + " " + second + " "
                 + Workflows.receive("cents", long.class, Duration.ZERO).orElse(0L);
+    }
+
+    /** Calls a step for each element of the sets and maps among its arguments, a result and a message. */
+    @Workflow(name = "invite")
+    int invite(@Key String key, Set<String> guests, Map<DayOfWeek, Set<String>> days) {
+        Map<?, ?> reply =
+                Workflows.receive("reply", Map.class, Duration.ofDays(1)).orElseThrow();
+        List<Object> all = new ArrayList<>(guests);
+        Stream.of(days, rota(), reply).forEach(each -> all.addAll(each.entrySet()));
+        all.forEach(each -> mail(key, each.toString()));
+        return all.size();
+    }
+
+    @Step
+    static Map<DayOfWeek, Set<String>> rota() {
+        Map<DayOfWeek, Set<String>> rota = new HashMap<>();
+        for (DayOfWeek each : DayOfWeek.values()) {
+            rota.put(each, Set.of("early", "late", "night"));
+        }
+        return rota;
+    }
+
+    @Step
+    void mail(String key, String text) {
+        print("mail", key, text);
     }
 
     @Step(undo = "release")

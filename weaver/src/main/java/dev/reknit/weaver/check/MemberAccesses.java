@@ -3,6 +3,7 @@ package dev.reknit.weaver.check;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.HandledCalls;
 import dev.reknit.weaver.model.StackEffects;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,8 +40,8 @@ public final class MemberAccesses extends MethodVisitor {
         final int opcode;
         public final Use use;
 
-        /** The exception types caught by the enclosing handlers, excluding finally blocks. */
-        public final List<String> caught = new ArrayList<>();
+        /** Whether a {@code finally} block, a monitor or a handler of errors encloses the instruction. */
+        public boolean isUnderHandler;
 
         /**
          * The source of the instruction's first operand, which is usually the receiver: an {@code Access}, or the
@@ -70,7 +71,7 @@ public final class MemberAccesses extends MethodVisitor {
         }
     }
 
-    private record Handler(Label start, Label end, String type) {}
+    private record Handler(Label start, Label end) {}
 
     private MemberAccesses() {
         super(OpenedClassReader.ASM_API);
@@ -92,11 +93,8 @@ public final class MemberAccesses extends MethodVisitor {
         access.origin = origins.get(height - taken);
         access.unconditional = heights.isEmpty();
         access.resultUsed = left > 0;
-        for (Handler each : handlers) {
-            if (passed.contains(each.start) && !passed.contains(each.end)) {
-                access.caught.add(each.type);
-            }
-        }
+        access.isUnderHandler =
+                handlers.stream().anyMatch(each -> passed.contains(each.start) && !passed.contains(each.end));
         if (!accesses.isEmpty()) {
             accesses.get(accesses.size() - 1).next = access;
         }
@@ -206,8 +204,8 @@ public final class MemberAccesses extends MethodVisitor {
     @Override
     public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
         heights.put(handler, 1);
-        if (type != null) {
-            handlers.add(new Handler(start, end, type));
+        if (HandledCalls.catchesErrors(type)) {
+            handlers.add(new Handler(start, end));
         }
     }
 

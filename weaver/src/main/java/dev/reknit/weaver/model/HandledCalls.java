@@ -22,9 +22,14 @@ public final class HandledCalls extends MethodVisitor {
         this.names = names;
     }
 
+    /** Returns whether a handler sees every error. Its type is null for a {@code finally} block or a monitor. */
+    public static boolean catchesErrors(@Nullable String type) {
+        return type == null || type.equals("java/lang/Throwable") || type.equals("java/lang/Error");
+    }
+
     @Override
     public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
-        if (type == null || type.equals("java/lang/Throwable") || type.equals("java/lang/Error")) {
+        if (catchesErrors(type)) {
             edges.put(start, edges.getOrDefault(start, 0) + 1);
             edges.put(end, edges.getOrDefault(end, 0) - 1);
         }

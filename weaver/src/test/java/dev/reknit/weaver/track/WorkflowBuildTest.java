@@ -68,6 +68,14 @@ class WorkflowBuildTest {
                 @Workflow void run() { Workflows.sleep(Duration.ZERO); nap(); }
                 void nap() { Workflows.sleep(Duration.ZERO); }
             }
+            class HelperInFinally {
+                @Workflow void run() { try { nap(); } finally { toString(); } }
+                void nap() { Workflows.sleep(Duration.ZERO); }
+            }
+            class FinallyInHelper {
+                @Workflow void run() { nap(); }
+                void nap() { try { Workflows.sleep(Duration.ZERO); } finally { toString(); } }
+            }
             class Opaque extends Exception { Opaque(Thread thread) { super(thread.getName()); } }
             class Thrower { @Step static void fail() throws Opaque {} }
             class Catches { @Workflow void run() { try { Thrower.fail(); } catch (Opaque | StepFailedException e) {} } }
@@ -86,7 +94,8 @@ class WorkflowBuildTest {
         "Sender, send()",
         "Adapted, charge()",
         "Sleeps, run()",
-        "Catches, run()"
+        "Catches, run()",
+        "InHelper, run()"
     })
     void correctMethod_isWovenWithoutProblems(String type, String member) {
         assertThat(problems(type)).isEmpty();
@@ -118,7 +127,8 @@ class WorkflowBuildTest {
         "Unsaveable, ERROR, the result is a java.lang.Thread",
         "InFinally, WARNING, keeps its thread during Workflows.sleep",
         "InMonitor, WARNING, keeps its thread during Workflows.sleep",
-        "InHelper, WARNING, keeps its thread during Workflows.sleep"
+        "HelperInFinally, WARNING, keeps its thread during Workflows.sleep",
+        "FinallyInHelper, WARNING, keeps its thread during Workflows.sleep"
     })
     void lostGuarantee_isReported(String type, String severity, String text) {
         assertThat(problems(type))

@@ -11,6 +11,7 @@ import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
+import dev.reknit.runtime.time.Simulation;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
 import java.sql.Connection;
@@ -190,6 +191,11 @@ public final class Database implements AutoCloseable {
         }
     }
 
+    /** Returns whether Reknit may change the schema. */
+    public boolean mayCreate() {
+        return server.mayCreate;
+    }
+
     public boolean has(Table table) throws IOException {
         return execute((connection, again) -> table.exists(connection));
     }
@@ -249,7 +255,14 @@ public final class Database implements AutoCloseable {
     }
 
     private <T extends @Nullable Object> T retry(Mode mode, Work<T> work) throws IOException {
-        Clock clock = environment().clock();
+        // While workflows run in virtual time, a pause must neither move that time nor wait for it.
+        Clock clock = environment()
+                        .clock()
+                        .simulation()
+                        .filter(Simulation::hasSources)
+                        .isPresent()
+                ? SystemTime.INSTANCE
+                : environment().clock();
         long timeout = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         long limit = TimeUnit.MILLISECONDS.toNanos(attemptMillis);
         long elapsed = 0;

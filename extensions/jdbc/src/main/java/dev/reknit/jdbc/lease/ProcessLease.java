@@ -8,7 +8,9 @@ import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.RemoteFolder;
 import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
+import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -36,6 +38,7 @@ public final class ProcessLease implements AutoCloseable {
     private final Holder holder = Holder.ofThisProcess();
     private final Database database;
     private final Clock clock;
+    private final Scheduler scheduler;
     private final String place;
     private final ExitHook atExit;
     private final ReentrantLock renewing = new ReentrantLock();
@@ -56,7 +59,11 @@ public final class ProcessLease implements AutoCloseable {
     /** Acquires a lease, and renews it until it is closed. {@code place} names the database in events. */
     public ProcessLease(Database database, long millis, String place) throws IOException {
         this.database = database;
-        this.clock = database.environment().clock();
+        // The database lets the lease expire in real time, also while a test advances virtual time.
+        boolean simulated = database.environment().clock().simulation().isPresent();
+        this.clock = simulated ? SystemTime.INSTANCE : database.environment().clock();
+        this.scheduler =
+                simulated ? SystemTime.INSTANCE : database.environment().scheduler();
         this.millis = millis;
         this.place = place;
         database.execute((connection, again) -> Sql.update(
@@ -164,9 +171,7 @@ public final class ProcessLease implements AutoCloseable {
         cancelTimer();
         if (!closed) {
             long pause = outage == null ? millis / Leases.RENEWALS : RETRY_MILLIS;
-            timer = database.environment()
-                    .scheduler()
-                    .schedule(TimeUnit.MILLISECONDS.toNanos(pause), this::renewAndReport);
+            timer = scheduler.schedule(TimeUnit.MILLISECONDS.toNanos(pause), this::renewAndReport);
         }
     }
 

@@ -7,8 +7,10 @@ import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowCode;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -134,12 +136,29 @@ final class PostgresInbox implements RunStore.Inbox {
     }
 
     @Override
-    public boolean wakeReceivers() {
+    public List<Message> list(String name, String key) {
+        String sql =
+                "select id, topic, sent, expires from reknit_message where name = ? and key = ? and store = ? order by number";
+        Sql.RowMapper<Message> message = row -> new Message(
+                row.getObject(1, UUID.class), name, key, row.getString(2), row.getLong(3), row.getLong(4), new byte[0]);
+        return existedRecently()
+                ? runs.call(
+                        "list messages", (connection, again) -> Sql.list(connection, sql, message, name, key, store))
+                : List.of();
+    }
+
+    /** Like {@link #exists}, but rarely asks the database, so that an application without messages pays nothing. */
+    private boolean existedRecently() {
         if (!exists && runs.now() >= nextTableCheck) {
             nextTableCheck = runs.now() + TABLE_CHECK_MILLIS;
             exists();
         }
-        if (!exists) {
+        return exists;
+    }
+
+    @Override
+    public boolean wakeReceivers() {
+        if (!existedRecently()) {
             return false;
         }
         String sql = "with f as materialized (select m.id, case when r.reason = ? || m.topic then r.id end as run"
@@ -147,7 +166,7 @@ final class PostgresInbox implements RunStore.Inbox {
                 + ITS_RUN
                 + " limit 1) r on true where m.store = ? and m.fresh and r.state is distinct from 'RUNNING'"
                 + " limit " + WAKE_BATCH + " for update of m skip locked),"
-                + " w as (update reknit_run set due = least(due, " + database.now() + ")"
+                + " w as (update reknit_run set due = least(due, " + runs.nowInSql() + ")"
                 + " where id = any (array(select run from f)) and state = 'WAITING' and starts_with(reason, ?))"
                 + " update reknit_message set fresh = false where store = ? and id = any (array(select id from f))";
         return runs.call(
@@ -163,11 +182,32 @@ final class PostgresInbox implements RunStore.Inbox {
                 + " k as (update reknit_message set expires = ? where store = ?"
                 + " and id = any (array(select id from e where needed))),"
                 + " d as (delete from reknit_message where store = ?"
-                + " and id = any (array(select id from e where not needed))) select count(*) from e";
+                + " and id = any (array(select id from e where not needed)) returning name, key, topic)"
+                + " select null, null, null, count(*) from e union all select name, key, topic, count(*) from d group by 1, 2, 3";
         long now = runs.now();
         return !exists
                 ? 0
-                : runs.call("delete messages", (connection, again) ->
-                        (int) Sql.number(connection, sql, store, now, limit, now + RECHECK_MILLIS, store, store));
+                : deleteAndReport("delete messages", sql, store, now, limit, now + RECHECK_MILLIS, store, store);
+    }
+
+    /**
+     * Runs a deletion, and reports the unread messages that it has deleted. Its rows have a workflow, key, topic and
+     * number of messages, except for one row without the first three, whose number this method returns.
+     */
+    int deleteAndReport(String action, String sql, Object... parameters) {
+        record Deleted(@Nullable String workflow, String key, String topic, long count) {}
+        Sql.RowMapper<Deleted> deleted =
+                row -> new Deleted(row.getString(1), row.getString(2), row.getString(3), row.getLong(4));
+        long total = 0;
+        for (Deleted each : runs.call(action, (connection, again) -> Sql.list(connection, sql, deleted, parameters))) {
+            if (each.workflow == null) {
+                total = each.count;
+            } else if (each.count > 0) {
+                database.environment()
+                        .publish(WorkflowCode.WORKFLOW_MESSAGE_EXPIRED.with(
+                                each.workflow, each.key, each.topic, each.count));
+            }
+        }
+        return (int) total;
     }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,8 @@ public final class PostgresRunStore implements RunStore {
     static final String COLUMNS = "name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason";
     private static final String ACTIVE = "state in ('RUNNING', 'WAITING', 'UNDOING')";
     private static final String UNSUSPECTED = "claims < " + StoredRun.SUSPECT_CLAIMS;
+    private static final String WORKFLOWS = "unnest(?, ?) as w (workflow, number)";
+    private static final String OF_WORKFLOW = "name = w.workflow and version = w.number";
     static final String ENDED = "state in ('DONE', 'FAILED', 'CANCELLED')";
 
     /**
@@ -71,6 +74,9 @@ public final class PostgresRunStore implements RunStore {
      */
     private final Map<Long, Long> unanswered = new ConcurrentHashMap<>();
 
+    /** Whether a test controls the time, which then replaces that of the database for all but leases. */
+    private final boolean simulated;
+
     private volatile long clockOffsetMillis;
 
     /** Opens the runs. Without a lease, they can be inspected and operated but not owned. */
@@ -78,6 +84,7 @@ public final class PostgresRunStore implements RunStore {
             throws IOException {
         this.clockOffsetMillis = database.execute((connection, again) -> clockOffset(database, connection));
         this.database = database.retain();
+        this.simulated = database.environment().clock().simulation().isPresent();
         this.store = store;
         this.lease = lease;
         this.steps = new StepRows(keys);
@@ -96,7 +103,19 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public long now() {
-        return localMillis(database) + clockOffsetMillis;
+        return simulated
+                ? database.environment().clock().instant().toEpochMilli()
+                : localMillis(database) + clockOffsetMillis;
+    }
+
+    /** Returns the SQL expression for {@link #now}. */
+    String nowInSql() {
+        return simulated ? now() + "::bigint" : database.now();
+    }
+
+    @Override
+    public boolean isShared() {
+        return true;
     }
 
     @Override
@@ -201,7 +220,7 @@ public final class PostgresRunStore implements RunStore {
     @Override
     public void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last) {
         String update = "update reknit_run set owner = '', claims = 0, state = ?, reason = ?,"
-                + " due = case when cancelled and ? then " + database.now() + " else ? end" + OWNED;
+                + " due = case when cancelled and ? then " + nowInSql() + " else ? end" + OWNED;
         Object[] own = {state.name(), reason.replace('\0', ' '), state == RunState.WAITING, due, run.id(), run.epoch()};
         String sql = last == null ? update : "with r as (" + update + " returning id) " + StepRows.INSERT;
         Object[] parameters = last == null ? own : steps.parameters(run, last, own);
@@ -221,10 +240,13 @@ public final class PostgresRunStore implements RunStore {
     @Override
     public List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect) {
         clockOffsetMillis = call("read the time", (connection, again) -> clockOffset(database, connection));
-        List<StoredRun> claimed = claimWhere(
-                (oneSuspect ? "" : UNSUSPECTED + " and ") + "name || '#' || version = any (?) order by due limit ?",
-                workflows.toArray(String[]::new),
-                limit);
+        // Each workflow is a range of the index, so no claim reads the backlog of another workflow.
+        List<StoredRun> claimed = claimFrom(
+                "select c.* from " + WORKFLOWS + ", lateral ("
+                        + claimable((oneSuspect ? "" : UNSUSPECTED + " and ") + OF_WORKFLOW + " order by due limit ?")
+                        + ") c order by due limit ?",
+                List.of(names(workflows), versions(workflows)),
+                List.of(limit, limit));
         long expired = polls.incrementAndGet() - TICKET_POLLS;
         unanswered.values().removeIf(poll -> poll < expired);
         return claimed;
@@ -232,21 +254,49 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRun claim(String name, String key) {
-        return first(claimWhere("name = ? and key = ?", name, key));
+        return first(claimFrom(claimable("name = ? and key = ?"), List.of(), List.of(name, key)));
     }
 
-    private List<StoredRun> claimWhere(String condition, Object first, Object second) {
-        String owner = owner();
-        // Uses a join, because PostgreSQL plans "= any" as a full scan while the table is small, and caches that plan.
-        // All suspect runs have the same value in the column "lane", so "distinct on" chooses at most one of them.
-        String sql = "with chosen (run) as materialized (select distinct on (lane) id from"
-                + " (select id, due, case when " + UNSUSPECTED
+    private static String[] names(Set<String> workflows) {
+        return workflows.stream()
+                .map(each -> each.substring(0, each.lastIndexOf('#')))
+                .toArray(String[]::new);
+    }
+
+    private static long[] versions(Set<String> workflows) {
+        return workflows.stream()
+                .mapToLong(each -> Long.parseLong(each.substring(each.lastIndexOf('#') + 1)))
+                .toArray();
+    }
+
+    @Override
+    public long nextDue(Set<String> workflows) {
+        String sql = "select coalesce(min(due), " + Long.MAX_VALUE + ") from " + WORKFLOWS
+                + ", lateral (select due from reknit_run r where store = ? and " + ACTIVE + " and " + OF_WORKFLOW
+                + " and due > ? order by due limit 1) c";
+        return call(
+                "find the next run",
+                (connection, again) ->
+                        Sql.number(connection, sql, names(workflows), versions(workflows), store, now()));
+    }
+
+    /** Returns a query that locks the claimable runs that meet a condition. Four parameters precede the condition. */
+    private String claimable(String condition) {
+        return "select id, due, case when " + UNSUSPECTED
                 + " then id end as lane from reknit_run r where store = ? and " + ACTIVE + " and " + isDue()
                 + " and not (select paused from reknit_run_store where id = ?)"
                 + " and case owner when '' then true when ? then ticket = any (?) else not exists"
                 + " (select from reknit_lease l where l.name = r.owner and expires > " + database.now()
-                + ") end"
-                + " and " + condition + " for update skip locked) c order by lane, due)"
+                + ") end and " + condition + " for update skip locked";
+    }
+
+    /** Claims the runs of a query, whose further parameters stand before and after those of {@link #claimable}. */
+    private List<StoredRun> claimFrom(String candidates, List<Object> before, List<Object> after) {
+        String owner = owner();
+        // Uses a join, because PostgreSQL plans "= any" as a full scan while the table is small, and caches that plan.
+        // All suspect runs have the same value in the column "lane", so "distinct on" chooses at most one of them.
+        String sql = "with chosen (run) as materialized (select distinct on (lane) id from (" + candidates
+                + ") c order by lane, due)"
                 + " update reknit_run set owner = ?, ticket = ?, epoch = epoch + 1, claims = claims + 1,"
                 + " state = case state when 'WAITING' then 'RUNNING' else state end from chosen where id = run"
                 + DURABLY + " returning "
@@ -255,19 +305,11 @@ public final class PostgresRunStore implements RunStore {
             long ticket = tickets.incrementAndGet();
             long[] lost =
                     unanswered.keySet().stream().mapToLong(Long::longValue).toArray();
+            Object[] parameters = Stream.of(before, List.of(store, store, owner, lost), after, List.of(owner, ticket))
+                    .flatMap(List::stream)
+                    .toArray();
             try {
-                return Sql.list(
-                        connection,
-                        sql,
-                        PostgresRunStore::run,
-                        store,
-                        store,
-                        owner,
-                        lost,
-                        first,
-                        second,
-                        owner,
-                        ticket);
+                return Sql.list(connection, sql, PostgresRunStore::run, parameters);
             } catch (SQLException | RuntimeException unknown) {
                 unanswered.put(ticket, polls.get());
                 throw unknown;
@@ -277,7 +319,7 @@ public final class PostgresRunStore implements RunStore {
 
     /** Returns the condition for a due run. The subquery makes the time a constant, which an index can use. */
     private String isDue() {
-        return "due <= (select " + database.now() + ")";
+        return "due <= (select " + nowInSql() + ")";
     }
 
     /**
@@ -360,7 +402,7 @@ public final class PostgresRunStore implements RunStore {
     @Override
     public boolean cancel(StoredRun run) {
         String sql = "update reknit_run set cancelled = true, due = case state when 'WAITING' then least(due, "
-                + database.now() + ") else due end where id = ? and not " + ENDED + DURABLY;
+                + nowInSql() + ") else due end where id = ? and not " + ENDED + DURABLY;
         return call("cancel a run", (connection, again) -> Sql.update(connection, sql, run.id()) > 0);
     }
 
@@ -387,27 +429,38 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public boolean delete(StoredRun run) {
-        return deleteWhere("id = ? for update", run.id()) > 0;
+        String sql = deletion("id = ? for update");
+        return call("delete a run", (connection, again) -> Sql.number(connection, sql, store, run.id()) > 0);
     }
 
     @Override
     public int purge(int limit) {
-        return deleteWhere(isDue() + " order by due limit ? for update skip locked", limit);
+        String condition = isDue() + " order by due limit ? for update skip locked";
+        if (!inbox.exists()) {
+            String sql = deletion(condition, false) + " select count(*) from r";
+            return call("delete runs", (connection, again) -> (int) Sql.number(connection, sql, store, limit));
+        }
+        String sql = deletion(condition, true) + " select null, null, null, count(*) from r union all"
+                + " select name, key, topic, count(*) - (select count(*) from reknit_step t where t.run = m.run"
+                + " and t.kind = 'MESSAGE' and t.name = ? || m.topic) from m group by run, name, key, topic";
+        return inbox.deleteAndReport("delete runs", sql, store, limit, StoredRun.RECEIVING);
     }
 
-    private int deleteWhere(String condition, Object parameter) {
-        String sql = deletion(condition);
-        return call("delete runs", (connection, again) -> (int) Sql.number(connection, sql, store, parameter));
-    }
-
+    /** Returns a statement that deletes ended runs, and returns their number. */
     private String deletion(String condition) {
+        return deletion(condition, inbox.exists()) + " select count(*) from r";
+    }
+
+    /** Returns the clauses that delete the runs {@code r}, their records, and their messages {@code m}. */
+    private static String deletion(String condition, boolean withMessages) {
         String messages =
-                ", m as (delete from reknit_message m using r where (m.name, m.key, m.store) = (r.name, r.key, r.store))";
+                ", m as (delete from reknit_message m using r where (m.name, m.key, m.store) = (r.name, r.key, r.store)"
+                        + " returning r.id as run, m.name, m.key, m.topic)";
         return "with r as (delete from reknit_run where id = any (array(select id from reknit_run"
                 + " where store = ? and " + ENDED + " and " + condition + "))" + DURABLY
                 + " returning id, name, key, store),"
                 + " s as (delete from reknit_step where run = any (array(select id from r)))"
-                + (inbox.exists() ? messages : "") + " select count(*) from r";
+                + (withMessages ? messages : "");
     }
 
     @Override

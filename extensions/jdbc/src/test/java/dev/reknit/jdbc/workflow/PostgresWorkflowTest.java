@@ -340,6 +340,30 @@ class PostgresWorkflowTest {
         }
     }
 
+    @Nested
+    class InVirtualTime extends dev.reknit.workflow.VirtualTimeSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareInVirtualTime(empty);
+        }
+    }
+
+    @Nested
+    class Changes extends dev.reknit.workflow.ChangeSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareInVirtualTime(empty);
+        }
+    }
+
+    private void shareInVirtualTime(Environment environment) {
+        OrderNode.share(environment, direct, "1h");
+        environment.configuration().set("reknit.store.default.url", url);
+        try (Environment.Binding here = environment.bind()) {
+            AtomicDataSource.of(direct);
+        }
+    }
+
     /** Extends the leases too, because their renewal follows the real clock. */
     private static void pass(VirtualTimeSchema schema, Duration time) {
         schema.sql.update(
@@ -514,6 +538,37 @@ class PostgresWorkflowTest {
                     .as("rows read")
                     .isLessThan(10_000);
             assertThat(store.purge(500)).isEqualTo(500);
+        }
+
+        @Test
+        void backlogOfAnotherWorkflow_isNotRead() throws Exception {
+            sql.update(
+                    "insert into reknit_run select id, 'backlog', n, lpad(n::text, 32, '0')::uuid, 1, 'WAITING', 0, 0, 0, 0, 0,"
+                            + " false, '', '', 0 from reknit_run_store, generate_series(1, 20000) n");
+            claimTwenty("before");
+            sql.execute("analyze reknit_run");
+            claimTwenty("analyzed");
+            assertThat(store.claim(Set.of("backlog#1", "order#1"), 2, true)).hasSize(2);
+
+            Instance.await(() -> statistic("n_tup_upd") >= 42);
+            assertThat(statistic("seq_tup_read + idx_tup_fetch"))
+                    .as("rows read")
+                    .isLessThan(2_000);
+        }
+
+        @Test
+        void indexOfAnEarlierRelease_isReplacedAtTheStart() {
+            sql.execute("drop index reknit_run_due; create index reknit_run_active on reknit_run (store, due)");
+            begin("a", RunState.WAITING);
+            assertThat(store.claim(SERVED, 1, true)).hasSize(1);
+
+            open(sharing(direct));
+
+            assertThat(sql.queryForList(
+                            "select indexname from pg_indexes where schemaname = current_schema and tablename = 'reknit_run'",
+                            String.class))
+                    .contains("reknit_run_due")
+                    .doesNotContain("reknit_run_active");
         }
 
         private void claimTwenty(String prefix) {

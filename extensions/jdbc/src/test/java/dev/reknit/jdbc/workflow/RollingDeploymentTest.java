@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.AtomicDataSource;
+import dev.reknit.jdbc.Instance;
 import dev.reknit.runtime.Environment;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.DeployedNode;
+import dev.reknit.workflow.DeployedNode.Code;
 import dev.reknit.workflow.NodeProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +51,7 @@ class RollingDeploymentTest {
             OrderNode.share(Environment.system(), pool, "1h");
             JdbcTemplate sql = new JdbcTemplate(AtomicDataSource.of(pool));
             DeployedNode.serve(
-                    Boolean.parseBoolean(arguments[1]),
+                    Code.valueOf(arguments[1]),
                     (key, step) -> sql.update("insert into effect values (?, ?)", key, step));
         }
     }
@@ -61,27 +63,58 @@ class RollingDeploymentTest {
         }
     }
 
+    /** The manual's rule. No run is ever blocked, and no instance outlives its turn. */
+    @Test
+    void patchAndItsRollbackUnderLoad_blockNoRun() throws Exception {
+        try (PostgresServer server = new PostgresServer("fsync=off")) {
+            schema = new VirtualTimeSchema(server);
+            schema.sql.execute("create table effect (key varchar, step varchar)");
+            for (int i = 0; i < 3; i++) {
+                launch(Code.OLD).await("ready", 1);
+            }
+            load(30);
+            for (Code next : List.of(Code.PATCHED, Code.PATCH_DISABLED)) {
+                for (int i = 0; i < 3; i++) {
+                    replaceOldest(next);
+                }
+            }
+            payAll();
+            Instance.await(() -> count("reknit_run where state not in ('DONE', 'BLOCKED')") == 0);
+
+            assertThat(count("reknit_run where state = 'DONE'")).isEqualTo(started);
+            assertThat(count("reknit_step where kind = 'BLOCK'")).isZero();
+            assertThat(count("effect where step = 'screen'"))
+                    .isPositive()
+                    .isLessThan(started)
+                    .isEqualTo(count("reknit_step where kind = 'PATCH'"));
+            assertThat(count("effect where step <> 'screen'")).isEqualTo(2L * started);
+            assertThat(count("(select distinct * from effect) e")).isEqualTo(count("effect"));
+            System.out.println(started + " runs, " + count("effect where step = 'screen'") + " with the patch");
+            killAll();
+        }
+    }
+
     @Test
     void deploymentAndRollbackUnderLoad_endAllRuns() throws Exception {
         try (PostgresServer server = new PostgresServer("fsync=off")) {
             schema = new VirtualTimeSchema(server);
             schema.sql.execute("create table effect (key varchar, step varchar)");
             for (int i = 0; i < 3; i++) {
-                launch(false).await("ready", 1);
+                launch(Code.OLD).await("ready", 1);
             }
             load(30);
             for (int i = 0; i < 3; i++) {
-                replaceOldest(true);
+                replaceOldest(Code.UNGUARDED);
             }
             awaitUnderTime(() -> count("reknit_run where state = 'BLOCKED'") > 0);
 
-            replaceOldest(false);
-            replaceOldest(false);
+            replaceOldest(Code.OLD);
+            replaceOldest(Code.OLD);
             // Only the changed code can finish the runs that have its step, so its last instance stays until they end.
             payAll();
             awaitUnderTime(() -> count("reknit_run where state <> 'DONE'") == 0);
             retireOldest();
-            launch(false).await("ready", 1);
+            launch(Code.OLD).await("ready", 1);
             load(30);
             payAll();
             awaitUnderTime(() -> count("reknit_run where state <> 'DONE'") == 0);
@@ -98,22 +131,21 @@ class RollingDeploymentTest {
         }
     }
 
-    private NodeProcess launch(boolean changed) throws IOException {
+    private NodeProcess launch(Code code) throws IOException {
         NodeProcess node = new NodeProcess(
-                System.getProperty("java.class.path"),
-                List.of(Node.class.getName(), schema.url, String.valueOf(changed)));
+                System.getProperty("java.class.path"), List.of(Node.class.getName(), schema.url, code.name()));
         launched.add(node);
         serving.addLast(node);
         return node;
     }
 
     /** Orders keep arriving while the oldest process drains and its successor starts. */
-    private void replaceOldest(boolean changed) throws IOException {
+    private void replaceOldest(Code code) throws IOException {
         NodeProcess oldest = serving.removeFirst();
         oldest.send("exit");
         load(15);
         oldest.await("drained", 1);
-        NodeProcess successor = launch(changed);
+        NodeProcess successor = launch(code);
         serving.removeLast();
         load(15);
         successor.await("ready", 1);

@@ -6,6 +6,7 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.LoggedFailure;
 import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.time.Simulation;
 import dev.reknit.runtime.time.SystemTime;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,12 @@ final class Engine {
     final WorkflowSettings settings;
     final Map<String, Served> served = new ConcurrentHashMap<>();
     final Set<Operation> warned = ConcurrentHashMap.newKeySet();
+
+    /** Both are null unless a test controls the time. */
+    final @Nullable Simulation simulation;
+
+    final @Nullable SimulatedRuns simulated;
+
     private final String name;
     private final Upkeep upkeep;
 
@@ -69,11 +77,13 @@ final class Engine {
         this.environment = environment;
         this.settings = settings;
         upkeep = new Upkeep(this, new Monitoring(name, store, environment), upkeepWakeups::release);
+        simulation = environment.clock().simulation().orElse(null);
+        simulated = simulation == null ? null : new SimulatedRuns(simulation, wakeups::release);
         atExit = environment == Environment.system()
                 ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
                 : null;
         pollers = List.of(
-                thread("poller", () -> poll(wakeups, this::dispatch)),
+                thread("poller", () -> poll(wakeups, this::dispatchAndAnswer)),
                 thread("upkeep", () -> poll(upkeepWakeups, upkeep::run)));
         pollers.forEach(Thread::start);
     }
@@ -104,8 +114,8 @@ final class Engine {
     /** Adds a version of a workflow. All versions share their threads, and the newest sets the limit. */
     void add(Served version) {
         String workflow = version.operation.name();
-        Workers pool =
-                workers.computeIfAbsent(workflow, any -> new Workers(task -> thread("worker", task), wakeups::release));
+        Workers pool = workers.computeIfAbsent(
+                workflow, any -> new Workers(task -> thread("worker", task), wakeups::release, simulation));
         served.put(version.operation.versionedName(), version);
         int limit = served.values().stream()
                 .filter(each -> each.operation.name().equals(workflow))
@@ -115,6 +125,25 @@ final class Engine {
                 .orElse(0);
         pool.limit(limit > 0 ? limit : settings.concurrency(), limit > 0);
         upkeep.expectMoreWorkflows();
+    }
+
+    private void dispatchAndAnswer() {
+        if (simulated != null) {
+            simulated.answer(this::startAllDue);
+        }
+        dispatch();
+    }
+
+    /** Does all that is due in virtual time, and returns the nanoseconds until the next run is due. */
+    private long startAllDue() {
+        upkeep.runAll();
+        workers.values().forEach(each -> each.wanted.set(true));
+        dispatch();
+        long due = store.nextDue(served.entrySet().stream()
+                .filter(each -> each.getValue().isClaiming())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet()));
+        return due == Long.MAX_VALUE ? due : TimeUnit.MILLISECONDS.toNanos(due - store.now());
     }
 
     /**
@@ -179,6 +208,14 @@ final class Engine {
         };
     }
 
+    /** Notes that a run has written a record. */
+    void progressed(StoredRun run) {
+        clearSuspect(run);
+        if (simulation != null) {
+            simulation.noteProgress();
+        }
+    }
+
     /** Allows the next suspect run to execute, because the given run has made progress, is waiting or has stopped. */
     void clearSuspect(StoredRun run) {
         suspect.compareAndSet(run, null);
@@ -197,6 +234,7 @@ final class Engine {
 
     /** Claims the due runs of a workflow now, or as soon as it has a free slot. */
     void wake(String workflow) {
+        upkeep.expectOtherCounts();
         Workers pool = workers.get(workflow);
         if (pool != null) {
             pool.wanted.set(true);
@@ -273,6 +311,7 @@ final class Engine {
     }
 
     void signal(StoredRun run) {
+        upkeep.expectOtherCounts();
         watchers.forEach((latch, id) -> {
             if (id.equals(run.id())) {
                 latch.countDown();
@@ -283,16 +322,28 @@ final class Engine {
     /** Stops serving some workflows, and waits for their steps in progress. */
     static void drain(List<Served> workflows) {
         workflows.forEach(each -> each.closed = true);
-        awaitShutdown(() -> workflows.stream().allMatch(each -> each.executions.isEmpty()));
+        awaitShutdown(workflows, () -> workflows.stream().allMatch(each -> each.executions.isEmpty()));
         workflows.forEach(each -> each.engine.served.values().remove(each));
     }
 
-    private static void awaitShutdown(BooleanSupplier done) {
+    private static void awaitShutdown(List<Served> workflows, BooleanSupplier done) {
         long began = System.nanoTime();
+        workflows.forEach(each -> each.engine.drainSimulated(each, DRAIN_NANOS - (System.nanoTime() - began)));
         while (!done.getAsBoolean()
                 && System.nanoTime() - began < DRAIN_NANOS
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+    }
+
+    /** Lets the steps in progress finish, which may wait for virtual time. */
+    private void drainSimulated(Served workflow, long nanos) {
+        try {
+            if (simulation != null && !workflow.executions.isEmpty()) {
+                boolean unused = simulation.await(nanos, workflow.executions::isEmpty);
+            }
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -302,13 +353,18 @@ final class Engine {
 
     void close() {
         closed = true;
+        if (simulated != null) {
+            simulated.close();
+        }
         wakeups.release();
         upkeepWakeups.release();
         List<Served> all = List.copyOf(served.values());
         all.forEach(each -> each.closed = true);
-        awaitShutdown(() -> pollers.stream().noneMatch(Thread::isAlive)
-                && workers.values().stream().allMatch(Workers::isIdle)
-                && all.stream().allMatch(each -> each.executions.isEmpty()));
+        awaitShutdown(
+                all,
+                () -> pollers.stream().noneMatch(Thread::isAlive)
+                        && workers.values().stream().allMatch(Workers::isIdle)
+                        && all.stream().allMatch(each -> each.executions.isEmpty()));
         if (atExit != null) {
             atExit.remove();
         }

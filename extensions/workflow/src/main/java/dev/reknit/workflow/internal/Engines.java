@@ -238,21 +238,36 @@ public final class Engines {
 
     /** Implements {@link Workflows#sleep}. */
     public static void sleep(Duration duration) {
-        waits("sleep").sleep(duration);
+        body("sleep").waits.sleep(duration);
     }
 
     /** Implements {@link Workflows#receive}. */
     public static <T> Optional<T> receive(String name, Class<T> type, Duration timeout) {
-        return waits("receive").receive(checkedTopic(name), Objects.requireNonNull(type, "type"), timeout);
+        return body("receive").waits.receive(checkedTopic(name), Objects.requireNonNull(type, "type"), timeout);
     }
 
-    private static Waits waits(String method) {
+    /** Implements {@link Workflows#patched(String, boolean)}. */
+    public static boolean patched(String name, boolean enabled) {
+        if (isInvalidName(name)) {
+            throw new IllegalArgumentException("The name of a patch must have 1 to " + MAX_TOPIC
+                    + " characters, and no control characters or unpaired surrogates. Use a constant");
+        }
+        return body("patched").patches.isPatched(name, enabled);
+    }
+
+    /** Implements {@link Workflows#isReplaying}. */
+    public static boolean isReplaying() {
+        Execution execution = Execution.current();
+        return execution != null && !execution.isLive();
+    }
+
+    private static Execution body(String method) {
         Execution execution = Execution.current();
         if (execution == null) {
             throw new IllegalStateException("Workflows." + method
                     + " is called outside of a workflow's body. Call it in a @Workflow method, between steps");
         }
-        return execution.waits;
+        return execution;
     }
 
     /** Implements {@link Workflows#send}. */
@@ -268,11 +283,15 @@ public final class Engines {
     }
 
     private static String checkedTopic(String name) {
-        if (name.isEmpty() || name.length() > MAX_TOPIC || name.codePoints().anyMatch(Engines::isUnstorable)) {
+        if (isInvalidName(name)) {
             throw new IllegalArgumentException("The name of a message must have 1 to " + MAX_TOPIC
                     + " characters, and no control characters or unpaired surrogates. Pass data in the payload");
         }
         return name;
+    }
+
+    private static boolean isInvalidName(String name) {
+        return name.isEmpty() || name.length() > MAX_TOPIC || name.codePoints().anyMatch(Engines::isUnstorable);
     }
 
     private static boolean isUnstorable(int codePoint) {

@@ -7,15 +7,16 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ final class Execution {
     private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
     private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
     private static final int MAX_CLAIMS = 5;
+    private static final int MAX_CAUSES = 20;
     private static final int MAX_RESUMPTIONS = 10_000;
     private static final byte[] EMPTY = {};
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
@@ -38,6 +40,7 @@ final class Execution {
     final Deque<Undo> undos = new ArrayDeque<>();
     final Engine engine;
     final Waits waits;
+    final Patches patches;
 
     /** The step whose attempt is executing. */
     volatile RunStore.@Nullable SlowStep step;
@@ -46,12 +49,16 @@ final class Execution {
     private final Operation workflow;
     private final boolean background;
 
-    /** The exceptions that steps have thrown into the body. */
-    private final Set<Throwable> delivered = Collections.newSetFromMap(new IdentityHashMap<>(2));
+    /** The exceptions that steps have thrown into the body, with their records. */
+    private final Map<Throwable, StoredRecord> delivered = new IdentityHashMap<>(2);
 
     private Replay history = new Replay(List.of());
     private @Nullable BodyClock clock;
     private int position;
+
+    /** The position of the step whose programming error has ended the body; otherwise 0. */
+    private int blockingStep;
+
     private boolean entering;
     private boolean undoing;
     private boolean cancelled;
@@ -87,6 +94,7 @@ final class Execution {
         workflow = served.operation;
         cancelled = run.cancelled();
         waits = new Waits(this, workflow);
+        patches = new Patches(this, run);
     }
 
     /** Returns the execution of this thread; null outside of runs and within steps. */
@@ -110,6 +118,9 @@ final class Execution {
             }
             history = new Replay(start != null ? List.of(start) : stored(() -> engine.store.history(run)));
             checkProgress();
+            if (isRetried() && !cancelled && history.blockingStep() > 0) {
+                history = history.followedBy(append(record(history.blockingStep(), Kind.RETRY, "", 0, null, EMPTY)));
+            }
             return end(body());
         } catch (Halt stop) {
             return release(stop);
@@ -170,7 +181,8 @@ final class Execution {
             return stop;
         }
         Throwable cause = stop.getCause();
-        StoredRecord record = record(0, Kind.BLOCK, stop.reason, 0, cause, cause == null ? EMPTY : report(cause));
+        StoredRecord record =
+                record(blockingStep, Kind.BLOCK, stop.reason, 0, cause, cause == null ? EMPTY : report(cause));
         return new Halt(stop.state, stop.due, stop.reason, cause, record);
     }
 
@@ -223,12 +235,13 @@ final class Execution {
             if (isCancelled()) {
                 recordClock();
             }
-            position++;
+            boolean hasTimedOut = waits.hasTimedOutAt(position);
+            position = history.nextPosition();
             // Check for cancellation first, so that a run that is blocked by an error can still be compensated.
             checkCancel();
             if (failure != null) {
                 checkOutcome(failure);
-                checkProgrammingError(failure);
+                checkProgrammingError(failure, hasTimedOut);
             }
         } catch (Halt stop) {
             if (stop.state != RunState.CANCELLED) {
@@ -260,16 +273,34 @@ final class Execution {
     }
 
     /**
-     * Blocks the run if the body has probably failed on records that another version of the code wrote. Failing the run
-     * would start a compensation, which is irreversible.
+     * Blocks the run if a bug has ended its body, because a compensation is irreversible. A body has no effects, so it is
+     * replayed automatically, whereas only an operator repeats a step.
+     *
+     * @param hasTimedOut whether a wait for a message has just timed out, so that {@code orElseThrow()} is deliberate
      */
-    private void checkProgrammingError(Throwable failure) {
-        if (history.isResumed()
-                && history.isOver()
-                && !delivered.contains(failure)
-                && ProgrammingErrors.includes(failure, waits.hasTimedOutAt(position - 1))) {
-            throw misfit("its body has thrown after it was resumed", failure);
+    private void checkProgrammingError(Throwable failure, boolean hasTimedOut) {
+        // If the history continues, an earlier release has begun to compensate the run, or the code does not fit.
+        if (!history.isOver() || !ProgrammingErrors.includes(failure)) {
+            return;
         }
+        StoredRecord ofStep = origin(failure);
+        if (ofStep != null) {
+            blockingStep = ofStep.position();
+            throw block("the step " + ofStep.name() + " has thrown a programming error", failure);
+        }
+        if (!(hasTimedOut && failure instanceof NoSuchElementException)) {
+            throw misfit("its body has thrown a programming error", failure);
+        }
+    }
+
+    /** Returns the record of the step that has thrown an exception or one of its causes; null if no step has. */
+    private @Nullable StoredRecord origin(@Nullable Throwable failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .map(delivered::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private byte[] encodeResult(@Nullable Object value) {
@@ -292,13 +323,18 @@ final class Execution {
         if (!history.isOver()) {
             throw mismatch("its end");
         }
-        StoredRecord last = record(0, Kind.END, "", 0, failure, payload);
+        StoredRecord ofStep = failure == null ? null : origin(failure);
+        StoredRecord last = record(0, Kind.END, ofStep == null ? "" : ofStep.name(), 0, failure, payload);
         long keep = state == RunState.FAILED && undos.isEmpty() ? Math.max(run.keep(), served.keepFailed) : run.keep();
         announce(last.index(), false);
+        if (engine.simulated != null) {
+            engine.simulated.remember(run, state, now() + keep, reason, last);
+        }
         written(stored(() -> {
             engine.store.release(run, state, now() + keep, reason, last);
             return last;
         }));
+        waits.reportUnread();
     }
 
     /** Returns true for the engine's own call of the workflow method. */
@@ -311,7 +347,7 @@ final class Execution {
     /** Lets the body continue after a step. {@code failure} is the exception that the step threw, or null. */
     void continueAfterStep(StoredRecord outcome, @Nullable Throwable failure) {
         if (failure != null) {
-            delivered.add(failure);
+            delivered.put(failure, outcome);
         }
         Objects.requireNonNull(clock).enter(position, outcome.time(), false);
     }
@@ -335,20 +371,35 @@ final class Execution {
 
     void enterStep() {
         CURRENT.set(null);
+        patches.setBetweenSteps(false);
     }
 
     void leaveStep() {
         CURRENT.set(this);
     }
 
+    /** Returns the outcome of a call of a step from before an operator's retry; null if there is none. */
+    @Nullable
+    StoredRecord takeSetAside(String name, Fingerprint arguments) {
+        return undoing ? null : history.takeSetAside(name, arguments);
+    }
+
     int nextPosition() {
+        return nextPosition(null);
+    }
+
+    /** Leaves the body for a step or wait, and returns its position. A call that was set aside keeps its position. */
+    int nextPosition(@Nullable StoredRecord setAside) {
         checkHalt();
         leaveBody();
         if (UndoLog.current() != null || Engines.inTransaction()) {
             throw block("it calls a step within a transaction or checkpointed call; begin that inside the step", null);
         }
         recordClock();
-        return undoing ? position : ++position;
+        if (!undoing) {
+            position = setAside != null ? setAside.position() : history.nextPosition();
+        }
+        return position;
     }
 
     /** Consumes the next record, which must belong to the given call; null at the end of the history. */
@@ -371,10 +422,18 @@ final class Execution {
 
     private Halt mismatch(String found) {
         StoredRecord record = Objects.requireNonNull(history.peek());
-        return misfit(
-                Halt.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches " + found
-                        + "; restore the old code, and give the new code another version",
-                null);
+        if (record.kind() != Kind.PATCH) {
+            return misfit(
+                    Halt.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches "
+                            + found
+                            + "; restore the old code, and put the change under Workflows.patched or into another version",
+                    null);
+        }
+        String problem = Halt.MISMATCH + "the " + record.name() + ", which the code lacks; deploy code that has it";
+        boolean mayHandOver =
+                !onlyReplays && engine.store.isShared() && history.sameBlock(Halt.MISFIT + problem) == null;
+        Halt handover = mayHandOver ? patches.handOver() : null;
+        return handover != null ? handover : misfit(problem, null);
     }
 
     /** Returns whether an earlier execution may have begun the next step without recording its outcome. */
@@ -390,6 +449,11 @@ final class Execution {
     /** Returns whether the whole history has been replayed. */
     boolean isLive() {
         return history.isOver();
+    }
+
+    boolean isNext(Kind kind, String name) {
+        StoredRecord next = history.peek();
+        return next != null && next.kind() == kind && next.name().equals(name);
     }
 
     /** Returns whether the next record is a further attempt at a position. */
@@ -523,6 +587,12 @@ final class Execution {
                 payload);
     }
 
+    /** Returns an earlier record as the next one. */
+    StoredRecord copy(StoredRecord of) {
+        return new StoredRecord(
+                history.size(), of.position(), of.kind(), of.name(), now(), of.attempt(), of.error(), of.payload());
+    }
+
     StoredRecord append(StoredRecord record) {
         return written(write(record));
     }
@@ -538,7 +608,10 @@ final class Execution {
 
     StoredRecord written(StoredRecord record) {
         history.appended(record);
-        engine.clearSuspect(run);
+        if (Patches.isProgress(record)) {
+            patches.setBetweenSteps(true);
+        }
+        engine.progressed(run);
         announce(record.index(), true);
         return record;
     }
@@ -620,8 +693,8 @@ final class Execution {
         return halt(undoing ? RunState.UNDOING : RunState.RUNNING, now() + millis, "", cause);
     }
 
-    private Halt halt(RunState state, long due, String reason, @Nullable Throwable cause) {
-        Halt stop = new Halt(state, due, reason, cause, unwritten);
+    Halt halt(RunState state, long due, String reason, @Nullable Throwable cause) {
+        Halt stop = new Halt(state, due, reason.isEmpty() ? patches.reason(unwritten) : reason, cause, unwritten);
         halt = stop;
         return stop;
     }

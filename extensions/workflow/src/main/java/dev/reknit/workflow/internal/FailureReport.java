@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 record FailureReport(String type, @Nullable String message, String trace) {
     private static final int TRACE = 4;
-    private static final int STATE = 5;
+    private static final int SERIALIZED = 5;
+    private static final int TREE = 6;
     private static final int MAX_INFLATED = 1 << 20;
     private static final int MAX_MESSAGE = 16_384;
     private static final int MAX_TRACE = 32_768;
@@ -51,10 +52,15 @@ record FailureReport(String type, @Nullable String message, String trace) {
                 parts.length > TRACE ? new String(inflate(parts[TRACE]), StandardCharsets.UTF_8) : "");
     }
 
+    /** Returns the message without the credentials of its URLs. */
     static @Nullable String message(Throwable failure) {
+        String message = rawMessage(failure);
+        return message == null ? null : Credentials.mask(cut(message, MAX_MESSAGE));
+    }
+
+    static @Nullable String rawMessage(Throwable failure) {
         try {
-            String message = failure.getMessage();
-            return message == null ? null : cut(message, MAX_MESSAGE);
+            return failure.getMessage();
         } catch (RuntimeException broken) {
             return "(getMessage() has thrown " + broken.getClass().getName() + ")";
         }
@@ -75,14 +81,14 @@ record FailureReport(String type, @Nullable String message, String trace) {
         for (String line : full.toString().lines().toList()) {
             frames = line.stripLeading().startsWith("at ") ? frames + 1 : 0;
             if (frames <= MAX_FRAMES + 1) {
-                trace.append(frames > MAX_FRAMES ? "\t..." : cut(line, MAX_LINE))
+                trace.append(frames > MAX_FRAMES ? "\t..." : cut(Credentials.mask(line), MAX_LINE))
                         .append('\n');
             }
         }
         return cut(trace.toString(), MAX_TRACE);
     }
 
-    private static String cut(String text, int length) {
+    static String cut(String text, int length) {
         return text.length() <= length ? text : text.substring(0, length);
     }
 
@@ -91,21 +97,27 @@ record FailureReport(String type, @Nullable String message, String trace) {
         return Objects.toString(message, "");
     }
 
-    /** Returns the payload, with the serialized exception if there is one. */
-    byte[] encode(byte @Nullable [] state) {
+    /** Returns the payload, with the encoded tree of the exception if there is one. */
+    byte[] encode(byte @Nullable [] tree) {
         return Values.PLAIN.encode(new @Nullable Object[] {
             type,
             message,
             null,
             new LinkedHashMap<>(),
             deflate(trace.getBytes(StandardCharsets.UTF_8)),
-            state == null ? null : deflate(state)
+            null,
+            tree == null ? null : deflate(tree)
         });
     }
 
-    /** Returns the serialized exception in a decoded payload; null if release a733de17 wrote the payload. */
-    static byte @Nullable [] state(Object[] parts) {
-        return parts.length > STATE ? inflate(parts[STATE]) : null;
+    /** Returns the encoded tree of the exception in a decoded payload; null if an earlier release wrote the payload. */
+    static byte @Nullable [] tree(Object[] parts) {
+        return parts.length > TREE ? inflate(parts[TREE]) : null;
+    }
+
+    /** Returns the serialized exception in a payload of release 965233e2; null in one of release a733de17. */
+    static byte @Nullable [] serialized(Object[] parts) {
+        return parts.length > SERIALIZED ? inflate(parts[SERIALIZED]) : null;
     }
 
     private static byte[] deflate(byte[] bytes) {

@@ -61,6 +61,11 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
     }
 
     @Override
+    public List<Message> list(String name, String key) {
+        return store.read(store.shard(key), shard -> shard.messages(FolderRunStore.id(name, key)));
+    }
+
+    @Override
     public boolean wakeReceivers() {
         return false;
     }
@@ -80,19 +85,22 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
                     .limit(limit - purged)
                     .toList();
             if (!expired.isEmpty()) {
-                purged += store.change(each, shard -> remove(shard, expired));
+                UnreadMessages.reportExpired(store.change(each, shard -> remove(shard, expired)), store.environment);
+                purged += expired.size();
             }
         }
         return purged;
     }
 
-    private static int remove(RunShard shard, List<Letter> expired) {
+    private static List<Message> remove(RunShard shard, List<Letter> expired) {
+        List<Message> removed = new ArrayList<>();
         for (Letter each : expired) {
             String id = FolderRunStore.id(each.name(), each.key());
             if (shard.get(id) == null) {
                 shard.removeLetter(id, each.id());
+                removed.add(each.withoutPayload());
             }
         }
-        return expired.size();
+        return removed;
     }
 }

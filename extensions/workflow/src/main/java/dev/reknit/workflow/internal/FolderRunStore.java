@@ -44,7 +44,7 @@ public final class FolderRunStore implements RunStore {
             .thenComparingLong(StoredRun::epoch);
 
     private final UUID session = UUID.randomUUID();
-    private final Environment environment = Environment.current();
+    final Environment environment = Environment.current();
     private final FolderInbox inbox = new FolderInbox(this);
     private final FolderIndex index = new FolderIndex(this);
     final Staging staging = new Staging(this::insert, inbox::insert);
@@ -340,6 +340,16 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
+    public long nextDue(Set<String> workflows) {
+        long now = now();
+        return workflows.stream()
+                .flatMap(each -> queue(each).stream().filter(run -> run.due() > now).findFirst().stream())
+                .mapToLong(StoredRun::due)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    @Override
     public @Nullable StoredRun find(String name, String key) {
         StagingSlot.Start staged = staging.find(id(name, key));
         if (staged != null) {
@@ -462,14 +472,25 @@ public final class FolderRunStore implements RunStore {
                 .limit(limit)
                 .collect(Collectors.groupingBy(each -> shard(each.key())))
                 .entrySet()) {
-            purged += change(
-                    batch.getKey(),
-                    shard -> batch.getValue().stream()
-                            .mapToInt(each -> remove(shard, each, each.due()) ? 1 : 0)
-                            .sum());
+            List<Message> lost = new ArrayList<>();
+            purged += change(batch.getKey(), shard -> removeExpired(shard, batch.getValue(), lost));
+            UnreadMessages.reportExpired(lost, environment);
             batch.getValue().forEach(queue(ENDED)::remove);
         }
         return purged;
+    }
+
+    /** Returns how many runs it has removed, and adds their unread messages to a list. */
+    private static int removeExpired(RunShard shard, List<StoredRun> runs, List<Message> lost) {
+        int removed = 0;
+        for (StoredRun each : runs) {
+            List<Message> unread = shard.unread(id(each), each.id());
+            if (remove(shard, each, each.due())) {
+                removed++;
+                lost.addAll(unread);
+            }
+        }
+        return removed;
     }
 
     @Override

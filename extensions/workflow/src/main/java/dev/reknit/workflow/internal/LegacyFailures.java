@@ -45,7 +45,7 @@ final class LegacyFailures {
                     candidates.add(messageFirst ? 0 : candidates.size(), message);
                     candidates.add(cause);
                     Throwable made = construct(each, candidates, fields, cause);
-                    if (made != null && Objects.equals(FailureReport.message(made), message)) {
+                    if (made != null && Objects.equals(FailureReport.rawMessage(made), message)) {
                         return made;
                     }
                     closest = closest == null ? made : closest;

@@ -14,11 +14,9 @@ import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.config.Durations;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -154,32 +152,5 @@ final class Operation {
         throw new IllegalArgumentException("The @Key of " + workflow + " is "
                 + (key == null ? "null" : "a " + key.getClass().getName())
                 + ". Pass a string, a number, a UUID or an enum constant");
-    }
-
-    /**
-     * Returns whether this workflow's body has called a method directly, and no exception handler in the body would see
-     * an error thrown by that call.
-     */
-    boolean canUnwind(Class<?> owner, String called) {
-        if (isStep()) {
-            return true;
-        }
-        try {
-            Field handled = method.getDeclaringClass().getDeclaredField("reknit$handled$" + method.getName());
-            handled.setAccessible(true);
-            if (List.of(String.valueOf(handled.get(null)).split(";")).contains(called)) {
-                return false;
-            }
-        } catch (ReflectiveOperationException notAnalyzed) {
-            return false;
-        }
-        String body = "reknit$" + method.getName();
-        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.takeWhile(each -> each.getDeclaringClass() != method.getDeclaringClass()
-                                || !each.getMethodName().equals(body))
-                        .reduce((inner, outer) -> outer)
-                        .filter(each ->
-                                each.getMethodName().equals(called) && owner.isAssignableFrom(each.getDeclaringClass()))
-                        .isPresent());
     }
 }

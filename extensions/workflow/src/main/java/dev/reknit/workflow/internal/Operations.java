@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.Environment;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.util.List;
@@ -58,6 +59,18 @@ public final class Operations implements WorkflowsMXBean {
     public @Nullable Report report(String name, String key) {
         RunStore.Row row = store.index().find(name, key);
         return row == null ? null : describe(row, store.index().records(row.run()));
+    }
+
+    @Override
+    public List<Unread> unread(String name, String key) {
+        return unread(UnreadMessages.of(store, name, key), List.of());
+    }
+
+    /** Describes the messages that are not in the given records. */
+    public static List<Unread> unread(List<RunStore.Message> sent, List<StoredRecord> records) {
+        return UnreadMessages.among(sent, records).stream()
+                .map(each -> new Unread(each.topic(), each.sent()))
+                .toList();
     }
 
     /** Describes a run, with the exceptions in the given records. */
@@ -141,14 +154,21 @@ public final class Operations implements WorkflowsMXBean {
         List<StoredRecord> body = history.stream()
                 .takeWhile(each -> each.kind() != Kind.UNDO && each.kind() != Kind.END)
                 .toList();
-        return body.stream()
-                .filter(each -> each.kind() != Kind.CLOCK && each.kind() != Kind.BLOCK)
-                .reduce((earlier, later) -> later)
-                .filter(last -> last.kind() == Kind.FAILURE || last.kind() == Kind.TIMEOUT)
-                .map(last -> (int) body.stream()
-                        .takeWhile(each -> each.position() != last.position())
-                        .count())
-                .orElse(body.size());
+        int last = body.size() - 1;
+        while (last > 0
+                && (body.get(last).kind() == Kind.CLOCK || body.get(last).kind() == Kind.BLOCK)) {
+            last--;
+        }
+        if (last <= 0
+                || (body.get(last).kind() != Kind.FAILURE && body.get(last).kind() != Kind.TIMEOUT)) {
+            return body.size();
+        }
+        // Records before an earlier retry may have the same position, and must stay.
+        int first = last;
+        for (int i = last - 1; i > 0 && body.get(i).kind() != Kind.RETRY; i--) {
+            first = body.get(i).position() == body.get(last).position() ? i : first;
+        }
+        return first;
     }
 
     @Override
@@ -175,6 +195,7 @@ public final class Operations implements WorkflowsMXBean {
             throw refusal(run, "An ended run cannot be abandoned.");
         }
         reset(run, RunState.CANCELLED, store.now() + run.keep(), ABANDONED, ALL_RECORDS);
+        UnreadMessages.reportEnded(UnreadMessages.of(store, run.name(), run.key()), Environment.current());
     }
 
     @Override

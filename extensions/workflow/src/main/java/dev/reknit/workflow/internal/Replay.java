@@ -1,23 +1,97 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.internal.StoredRecord.Kind;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The position of one execution in the history of its run: first among the stored records, and then after the records
  * that the execution appends.
+ *
+ * <p>A {@link Kind#RETRY} record sets aside the records of a failed step and all that followed it, such as those of a
+ * {@code finally} block. The history only grows, so no position, and therefore no step key, passes to another call. If
+ * the body repeats a call that was set aside, the call gets its former position.
  */
 final class Replay {
-    private final List<StoredRecord> stored;
+    private final List<StoredRecord> all;
+
+    /** The records to replay. */
+    private final List<StoredRecord> stored = new ArrayList<>();
+
+    /** The outcomes of the steps that were set aside and have not been called again, by position. */
+    private final Map<Integer, StoredRecord> setAside = new TreeMap<>();
+
     private int next = 1;
     private int size;
-    private boolean resumed;
+    private int highestPosition;
     private boolean progressed;
 
-    Replay(List<StoredRecord> stored) {
-        this.stored = stored;
-        size = stored.size();
+    Replay(List<StoredRecord> all) {
+        this.all = all;
+        size = all.size();
+        for (StoredRecord each : all) {
+            highestPosition = Math.max(highestPosition, each.position());
+            if (each.kind() == Kind.RETRY) {
+                setAsideFrom(each.position());
+            } else if (each.kind() != Kind.BLOCK) {
+                stored.add(each);
+                setAside.remove(each.position());
+            }
+        }
+    }
+
+    private void setAsideFrom(int position) {
+        int first = (int)
+                stored.stream().takeWhile(each -> each.position() != position).count();
+        List<StoredRecord> tail = stored.subList(first, stored.size());
+        tail.stream().filter(Replay::isOutcome).forEach(each -> setAside.put(each.position(), each));
+        tail.clear();
+    }
+
+    private static boolean isOutcome(StoredRecord record) {
+        return record.kind() == Kind.RESULT || record.kind() == Kind.ROLLBACK || record.kind() == Kind.FAILURE;
+    }
+
+    /** Returns the replay of the stored records and one more. */
+    Replay followedBy(StoredRecord record) {
+        return new Replay(Stream.concat(all.stream(), Stream.of(record)).toList());
+    }
+
+    /** Returns the position of the step whose programming error has blocked the run; otherwise 0. */
+    int blockingStep() {
+        StoredRecord last = all.isEmpty() ? null : all.get(all.size() - 1);
+        return last != null && last.kind() == Kind.BLOCK ? last.position() : 0;
+    }
+
+    /** Returns the position of the body's next call: the recorded one, or else one that no record has. */
+    int nextPosition() {
+        StoredRecord record = peek();
+        return record != null && record.position() > 0 ? record.position() : ++highestPosition;
+    }
+
+    /** Removes and returns the outcome that was set aside for a call; null if there is none, or during the replay. */
+    @Nullable
+    StoredRecord takeSetAside(String name, Fingerprint arguments) {
+        if (setAside.isEmpty() || !isOver()) {
+            return null;
+        }
+        return setAside.values().stream()
+                .filter(each -> each.name().equals(name) && arguments.matches(each.payload()))
+                .findFirst()
+                .map(each -> setAside.remove(each.position()))
+                .orElse(null);
+    }
+
+    /** Returns the names of the steps that have returned, in their order. */
+    List<String> completedSteps() {
+        return stored.stream()
+                .filter(each -> each.position() > 0 && isOutcome(each) && each.kind() != Kind.FAILURE)
+                .map(StoredRecord::name)
+                .toList();
     }
 
     StoredRecord start() {
@@ -27,16 +101,12 @@ final class Replay {
     /** Returns the next stored record; null if all have been replayed. */
     @Nullable
     StoredRecord peek() {
-        while (next < stored.size() && stored.get(next).kind() == Kind.BLOCK) {
-            next++;
-        }
         return next < stored.size() ? stored.get(next) : null;
     }
 
     /** Consumes the record that {@link #peek} has returned. */
     void advance() {
         next++;
-        resumed = true;
     }
 
     /** Consumes the next record if it has the given kind and position; otherwise returns null. */
@@ -52,11 +122,6 @@ final class Replay {
 
     boolean isOver() {
         return peek() == null;
-    }
-
-    /** Returns whether a record of an earlier execution has been replayed. */
-    boolean isResumed() {
-        return resumed;
     }
 
     /** Returns whether this execution has replayed all stored records, and has made no further progress yet. */
@@ -77,9 +142,9 @@ final class Replay {
     /** Returns the record with which the run was blocked before, for the same reason and without progress since. */
     @Nullable
     StoredRecord sameBlock(String reason) {
-        for (int i = size - 1; i > 0 && i < stored.size() && stored.get(i).kind() == Kind.BLOCK; i--) {
-            if (stored.get(i).name().equals(reason)) {
-                return stored.get(i);
+        for (int i = size - 1; i > 0 && i < all.size() && all.get(i).kind() == Kind.BLOCK; i--) {
+            if (all.get(i).name().equals(reason)) {
+                return all.get(i);
             }
         }
         return null;

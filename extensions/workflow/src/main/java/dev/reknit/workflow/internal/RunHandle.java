@@ -1,5 +1,7 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.time.Simulation;
+import dev.reknit.workflow.RunProgress;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.StepFailedException;
 import dev.reknit.workflow.WorkflowException;
@@ -9,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for a run, and reads its outcome. Thread-safe. */
@@ -75,6 +78,11 @@ final class RunHandle implements WorkflowRun {
         return current.isActive() ? "" : reason(current);
     }
 
+    @Override
+    public RunProgress progress() {
+        return Progress.of(engine, current());
+    }
+
     private String reason(StoredRun stopped) {
         RunStore.Row row = store.index().find(name(), key());
         String message = row == null || !row.run().id().equals(run.id())
@@ -85,10 +93,17 @@ final class RunHandle implements WorkflowRun {
 
     StoredRun current() {
         StoredRun current = store.find(name(), key());
-        if (current == null || !current.id().equals(run.id())) {
+        return current != null && current.id().equals(run.id())
+                ? current
+                : expired().run();
+    }
+
+    private SimulatedRuns.Ended expired() {
+        SimulatedRuns.Ended ended = engine.simulated == null ? null : engine.simulated.expired(run, store.now());
+        if (ended == null) {
             throw missing();
         }
-        return current;
+        return ended;
     }
 
     private WorkflowException missing() {
@@ -135,8 +150,14 @@ final class RunHandle implements WorkflowRun {
 
     /** Waits for the outcome. A plain caller also executes the run whenever it can claim it. */
     @Nullable
-    Object await(long nanos, boolean executes) {
+    Object await(long timeoutNanos, boolean executes) {
         long began = System.nanoTime();
+        Simulation simulation = engine.simulation;
+        long nanos = timeoutNanos;
+        if (simulation != null && !executes && known == null) {
+            awaitSimulated(simulation, timeoutNanos);
+            nanos = 0;
+        }
         Execution.Outcome outcome = known;
         while (outcome == null) {
             CountDownLatch released = engine.watch(run);
@@ -147,7 +168,7 @@ final class RunHandle implements WorkflowRun {
                     break;
                 }
                 long left = nanos - (System.nanoTime() - began);
-                if (current == null || left <= 0 || (served != null && served.isStopping())) {
+                if (current == null || left <= 0 || isStopped()) {
                     throw unfinished(run, RunState.RUNNING, "", null);
                 }
                 Served version = executes ? engine.served.get(current.workflow()) : null;
@@ -155,6 +176,10 @@ final class RunHandle implements WorkflowRun {
                 StoredRun claimed = version == null || wait > 0 ? null : store.claim(name(), key());
                 if (version != null && claimed != null) {
                     outcome = version.execute(claimed, null, false);
+                } else if (simulation != null) {
+                    boolean unused = simulation.await(
+                            wait > 0 ? TimeUnit.MILLISECONDS.toNanos(wait) : Long.MAX_VALUE,
+                            () -> isStopped() || !current().equals(current));
                 } else if (executes && wait > 0) {
                     engine.sleep(wait);
                 } else {
@@ -170,6 +195,21 @@ final class RunHandle implements WorkflowRun {
         return outcome.get();
     }
 
+    /** Waits in virtual time until the run has ended or is blocked. A run that is due at the timeout still executes. */
+    private void awaitSimulated(Simulation simulation, long nanos) {
+        BooleanSupplier isOver = () -> isStopped() || !current().isActive();
+        try {
+            boolean unused = isOver.getAsBoolean() || simulation.await(nanos, isOver) || simulation.await(0, isOver);
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+            throw unfinished(run, RunState.RUNNING, "", interrupt);
+        }
+    }
+
+    private boolean isStopped() {
+        return engine.isClosed() || (served != null && served.isStopping());
+    }
+
     private Execution.Outcome outcome(StoredRun ended) {
         if (ended.state() == RunState.BLOCKED || ended.state() == RunState.CANCELLED) {
             throw unfinished(run, ended.state(), reason(ended), null);
@@ -177,7 +217,7 @@ final class RunHandle implements WorkflowRun {
         StoredRecord end = store.history(ended).stream()
                 .filter(each -> each.kind() == StoredRecord.Kind.END)
                 .findAny()
-                .orElseThrow(this::missing);
+                .orElseGet(() -> expired().last());
         if (served == null) {
             throw new WorkflowException(
                     "The outcome of the run " + key() + " cannot be read, because " + run.workflow()
@@ -189,7 +229,8 @@ final class RunHandle implements WorkflowRun {
             return new Execution.Outcome(values.decode(end.payload(), 0), null);
         }
         try {
-            return new Execution.Outcome(null, Failures.decode(end.payload(), 0, values));
+            return new Execution.Outcome(
+                    null, Failures.decode(end.payload(), 0, values, served.operation.method.getDeclaringClass()));
         } catch (UncheckedIOException changed) {
             String message = RunViews.detail(end).message();
             return new Execution.Outcome(null, new StepFailedException(end.error(), message, changed));

@@ -43,6 +43,11 @@ public interface RunReader {
                                 .toList());
     }
 
+    /** Returns the unread messages for a key, which may have no run, oldest first. By default, reports none. */
+    default List<Unread> unread(String name, String key) {
+        return List.of();
+    }
+
     /** Counts the runs by workflow version and state. */
     default List<RunStore.Count> counts() {
         return RunViews.count(RunViews.all(this));
@@ -64,6 +69,9 @@ public interface RunReader {
 
     /** The visible part of a {@link StoredRecord}. */
     record Entry(int position, String kind, String name, long time, int attempt, String error) {}
+
+    /** A message that no run has received, without its payload. */
+    record Unread(String name, long sent) {}
 
     /** A run and its records, oldest first. */
     record History(Run run, List<Entry> records) {}
@@ -138,7 +146,7 @@ public interface RunReader {
      * The present situation of a run.
      *
      * @param changed the time of its latest record
-     * @param step the slow or retried step, or the awaited message; otherwise empty
+     * @param step the slow, retried or failed step, or the awaited message; otherwise empty
      * @param stepSince when a slow step began; otherwise 0
      * @param attempt the number of the attempt that has failed; otherwise 0
      * @param error the class of the exception in the latest record; otherwise empty

@@ -58,6 +58,10 @@ final class RunShard implements StoreChoice {
                     new String(from.payload(), StandardCharsets.ISO_8859_1));
         }
 
+        RunStore.Message withoutPayload() {
+            return new RunStore.Message(id, name, key, topic, sent, expires, new byte[0]);
+        }
+
         RunStore.Message toMessage() {
             return new RunStore.Message(
                     id, name, key, topic, sent, expires, payload.getBytes(StandardCharsets.ISO_8859_1));
@@ -164,15 +168,29 @@ final class RunShard implements StoreChoice {
 
     /** Returns whether a run has unreceived messages of the topic that it waits for, as named by {@code reason}. */
     boolean hasUnreceived(String id, UUID run, String reason) {
-        int unreceived = 0;
+        return reason.startsWith(StoredRun.RECEIVING)
+                && unread(id, run).stream().anyMatch(each -> reason.equals(StoredRun.RECEIVING + each.topic()));
+    }
+
+    /** Returns the messages for a key, without their payloads. */
+    List<RunStore.Message> messages(String id) {
+        List<RunStore.Message> messages = new ArrayList<>();
         for (Letter each : letters.getOrDefault(id, Map.of()).values()) {
-            unreceived += reason.equals(StoredRun.RECEIVING + each.topic()) ? 1 : 0;
+            messages.add(each.withoutPayload());
         }
-        for (Entry each : unreceived == 0 ? List.<Entry>of() : records.getOrDefault(run, List.of())) {
-            unreceived -=
-                    each.kind() == StoredRecord.Kind.MESSAGE && each.name().equals(reason) ? 1 : 0;
+        return messages;
+    }
+
+    /** Returns the messages that a run has not received, without their payloads. */
+    List<RunStore.Message> unread(String id, UUID run) {
+        List<RunStore.Message> sent = messages(id);
+        List<StoredRecord> received = new ArrayList<>();
+        for (Entry each : sent.isEmpty() ? List.<Entry>of() : records.getOrDefault(run, List.of())) {
+            if (each.kind() == StoredRecord.Kind.MESSAGE) {
+                received.add(each.toRecord());
+            }
         }
-        return unreceived > 0;
+        return UnreadMessages.among(sent, received);
     }
 
     /** Passes each message whose key has no run to an action. */

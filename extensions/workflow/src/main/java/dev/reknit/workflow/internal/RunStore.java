@@ -72,6 +72,21 @@ public interface RunStore extends AutoCloseable {
     @Nullable
     StoredRun claim(String name, String key);
 
+    /**
+     * Returns the earliest time after now at which a run becomes due; {@link Long#MAX_VALUE} if there is none. Only
+     * virtual time asks for it.
+     *
+     * @param workflows values of {@link StoredRun#workflow}
+     */
+    default long nextDue(Set<String> workflows) {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns whether other processes may execute the runs too. */
+    default boolean isShared() {
+        return false;
+    }
+
     /** Returns a run; null if there is none. */
     @Nullable
     StoredRun find(String name, String key);
@@ -103,7 +118,10 @@ public interface RunStore extends AutoCloseable {
     /** Deletes an ended run with its records and messages. Returns false if it has not ended or is gone. */
     boolean delete(StoredRun run);
 
-    /** Deletes some ended runs that are due, each atomically with its records, and returns their number. */
+    /**
+     * Deletes some ended runs that are due, each atomically with its records, and returns their number. Reports their
+     * unread messages.
+     */
     int purge(int limit);
 
     /**
@@ -140,10 +158,15 @@ public interface RunStore extends AutoCloseable {
         @Nullable
         Message next(StoredRun run, String topic, long sentBy, Set<UUID> received);
 
+        /** Returns the messages for a name and key, received or not, oldest first and with empty payloads. */
+        default List<Message> list(String name, String key) {
+            return List.of();
+        }
+
         /** Marks as due each run whose awaited message has arrived. Returns whether any run may have become due. */
         boolean wakeReceivers();
 
-        /** Deletes some expired messages whose key has no run, and returns how many it has examined. */
+        /** Deletes and reports some expired messages whose key has no run, and returns how many it has examined. */
         int purge(int limit);
     }
 

@@ -66,7 +66,7 @@ final class RunViews {
         String step = switch (activity) {
             case RETRYING -> last.name();
             case RECEIVING -> last.name().substring(StoredRun.RECEIVING.length());
-            default -> "";
+            default -> last.kind() == Kind.END ? last.name() : "";
         };
         return new Summary(
                 of(run),

@@ -17,21 +17,21 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.security.SignedObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads an exception by Java serialization, which is the only reliable access to the private state of the
- * JDK's exceptions. Fields that are not serializable are encoded like the results of steps.
+ * Reads the exceptions that release 965233e2 recorded by Java serialization. Fields that were not serializable are
+ * encoded like the results of steps. The bytes begin with a list of the classes that declare no
+ * {@code serialVersionUID}, so that editing those classes does not make a record unreadable.
  *
- * <p>Reading is filtered: apart from exceptions and the JDK's base classes, no class may run its own deserialization
- * code. The bytes begin with a list of the classes that declare no {@code serialVersionUID}, so that editing those
- * classes does not make a record unreadable.
+ * <p>The filter admits the classes that this release could write. It is no security boundary, because the JDK's
+ * collections call the methods of their elements.
  */
 final class SerializedFailure {
     private static final int MAX_BYTES = 512 << 10;
@@ -63,7 +63,7 @@ final class SerializedFailure {
 
     private static List<Field> transientStrings(Class<?> type) {
         List<Field> fields = new ArrayList<>();
-        for (Class<?> each = type; each != null && !isPlatform(each); each = each.getSuperclass()) {
+        for (Class<?> each = type; each != null && !JdkFields.isPlatform(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 if (field.getType() == String.class
                         && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == Modifier.TRANSIENT
@@ -77,40 +77,6 @@ final class SerializedFailure {
 
     /** Replaces a value in the serialized stream by its bytes in Reknit's encoding. */
     private record Encoded(byte[] bytes) implements Serializable {}
-
-    /**
-     * Serializes an exception, and checks that it can be read.
-     *
-     * @param substitutes replacements for exceptions that it refers to
-     * @throws IOException with the reason if it cannot be restored
-     */
-    static byte[] write(Throwable failure, Map<Throwable, Throwable> substitutes, Values values) throws IOException {
-        try {
-            ByteArrayOutputStream stream = new ByteArrayOutputStream();
-            Output output = new Output(stream, substitutes, values);
-            output.writeObject(failure);
-            output.writeObject(output.messageParts.toArray());
-            output.flush();
-            if (stream.size() > MAX_BYTES) {
-                throw new IOException("it has more than " + MAX_BYTES + " bytes");
-            }
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            DataOutputStream header = new DataOutputStream(bytes);
-            header.writeInt(output.unversioned.size());
-            for (ObjectStreamClass each : output.unversioned) {
-                header.writeUTF(each.getName());
-                header.writeLong(each.getSerialVersionUID());
-            }
-            stream.writeTo(bytes);
-            Throwable copy = read(bytes.toByteArray(), values);
-            if (!Objects.equals(copy.getMessage(), failure.getMessage())) {
-                throw new IOException("its message depends on state that is not saved");
-            }
-            return bytes.toByteArray();
-        } catch (RuntimeException | StackOverflowError unsuitable) {
-            throw new IOException(unsuitable.toString(), unsuitable);
-        }
-    }
 
     static Throwable read(byte[] bytes, Values values) throws IOException {
         try {
@@ -154,100 +120,15 @@ final class SerializedFailure {
         if (READ_NOTHING.contains(type.getName())) {
             return true;
         }
-        if (Proxy.class.isAssignableFrom(type) || type == SerializedLambda.class) {
+        if (Proxy.class.isAssignableFrom(type) || type == SerializedLambda.class || type == SignedObject.class) {
             return false;
         }
-        if (isPlatform(type)) {
+        if (JdkFields.isPlatform(type)) {
             return PLATFORM_MODULES.contains(type.getModule().getName());
         }
         return !Externalizable.class.isAssignableFrom(type)
                 && Stream.of(type.getDeclaredMethods())
                         .noneMatch(each -> each.getName().equals("readObject"));
-    }
-
-    /**
-     * Returns whether a class belongs to the JDK. Checks the module instead of the class loader, because the agent puts
-     * Reknit on the boot class path.
-     */
-    private static boolean isPlatform(Class<?> type) {
-        String module = Objects.toString(type.getModule().getName(), "");
-        return module.startsWith("java.") || module.startsWith("jdk.");
-    }
-
-    private static final class Output extends ObjectOutputStream {
-        final List<ObjectStreamClass> unversioned = new ArrayList<>();
-        final List<MessagePart> messageParts = new ArrayList<>();
-        private final List<String> messages = new ArrayList<>();
-        private final Map<Throwable, Throwable> substitutes;
-        private final Values values;
-
-        Output(ByteArrayOutputStream to, Map<Throwable, Throwable> substitutes, Values values) throws IOException {
-            super(to);
-            this.substitutes = substitutes;
-            this.values = values;
-            enableReplaceObject(true);
-        }
-
-        @Override
-        protected void annotateClass(Class<?> type) {
-            if (!type.isArray()
-                    && !isPlatform(type)
-                    && type != Encoded.class
-                    && type != MessagePart.class
-                    && Stream.of(type.getDeclaredFields())
-                            .noneMatch(each -> each.getName().equals("serialVersionUID"))) {
-                unversioned.add(ObjectStreamClass.lookupAny(type));
-            }
-        }
-
-        @Override
-        protected Object replaceObject(Object value) throws IOException {
-            if (value.getClass() == NullPointerException.class) {
-                return withFixedMessage((NullPointerException) value);
-            }
-            if (value instanceof Throwable failure) {
-                Throwable written = substitutes.getOrDefault(failure, failure);
-                messages.add(Objects.toString(written.getMessage(), ""));
-                return withMessageParts(written);
-            }
-            if (value instanceof Serializable && isAllowed(value.getClass())) {
-                return withMessageParts(value);
-            }
-            try {
-                return new Encoded(values.encode(value));
-            } catch (RuntimeException unsaveable) {
-                throw new IOException("it holds a " + value.getClass().getName(), unsaveable);
-            }
-        }
-
-        /**
-         * Saves only the transient fields that appear in the message, which is recorded anyway. Other transient fields
-         * may hold secrets.
-         */
-        private Object withMessageParts(Object owner) throws IOException {
-            try {
-                for (Field each : transientStrings(owner.getClass())) {
-                    if (each.get(owner) instanceof String text
-                            && messages.stream().anyMatch(message -> message.contains(text))) {
-                        messageParts.add(new MessagePart(owner, each.getName(), text));
-                    }
-                }
-                return owner;
-            } catch (IllegalAccessException closed) {
-                throw new IOException(closed);
-            }
-        }
-
-        /**
-         * Returns a copy with an explicit message. The JVM derives the original message from the failed instruction,
-         * which is not serialized.
-         */
-        private static Throwable withFixedMessage(NullPointerException failure) {
-            Throwable copy = new NullPointerException(failure.getMessage()).initCause(failure.getCause());
-            copy.setStackTrace(failure.getStackTrace());
-            Stream.of(failure.getSuppressed()).forEach(copy::addSuppressed);
-            return copy;
-        }
     }
 
     private static final class Input extends ObjectInputStream {

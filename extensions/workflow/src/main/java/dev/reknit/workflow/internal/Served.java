@@ -203,7 +203,9 @@ final class Served {
         Execution execution = new Execution(this, run, background);
         executions.add(execution);
         try {
-            return execution.execute(start);
+            return engine.simulation == null
+                    ? execution.execute(start)
+                    : engine.simulation.inForeground(() -> execution.execute(start));
         } finally {
             executions.remove(execution);
             engine.signal(run);

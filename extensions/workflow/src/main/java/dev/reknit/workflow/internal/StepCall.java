@@ -32,6 +32,9 @@ final class StepCall implements DurableAttempts {
     private final int position;
     private final @Nullable Method undo;
 
+    /** The outcome of the same call from before an operator's retry; null if there is none. */
+    private final @Nullable StoredRecord setAside;
+
     /**
      * Serializes the recording of the outcome with atomic attempts, which a timeout or hedge may run on other threads.
      */
@@ -52,7 +55,8 @@ final class StepCall implements DurableAttempts {
         this.self = self;
         this.arguments = arguments;
         fingerprint = Fingerprint.of(arguments);
-        position = execution.nextPosition();
+        setAside = execution.takeSetAside(operation.stepName(), fingerprint);
+        position = execution.nextPosition(setAside);
         try {
             undo = operation.undo == null || self == null
                     ? operation.undo
@@ -109,7 +113,13 @@ final class StepCall implements DurableAttempts {
             count(record);
             due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES);
         }
-        await(execution.isRetried() ? 0 : due, hasActed || failed > 0 || execution.mayHaveBegunStep());
+        if (setAside != null && !isProgrammingError(setAside)) {
+            outcome = execution.append(execution.copy(setAside));
+            return false;
+        }
+        await(
+                execution.isRetried() ? 0 : due,
+                hasActed || failed > 0 || setAside != null || execution.mayHaveBegunStep());
         outer = CURRENT.get();
         CURRENT.set(this);
         execution.enterStep();
@@ -125,6 +135,11 @@ final class StepCall implements DurableAttempts {
                 || (execution.isLive() && execution.isRetried() && !execution.isCancelled() && !operation.atomic);
     }
 
+    private boolean isProgrammingError(StoredRecord record) {
+        return record.kind() == Kind.FAILURE
+                && ProgrammingErrors.includes((Throwable) Objects.requireNonNull(decode(record)));
+    }
+
     private void count(StoredRecord attempt) {
         lastError = attempt.error();
         if (failed++ == 0) {
@@ -134,8 +149,7 @@ final class StepCall implements DurableAttempts {
 
     private void await(long due, boolean mayHaveActed) {
         execution.step = null;
-        execution.waits.await(
-                due, StoredRun.RETRYING, operation.method.getDeclaringClass(), operation.method.getName());
+        execution.waits.await(due, StoredRun.RETRYING, operation.method);
         if (execution.isCancelled()) {
             throw cancel(execution.recordCancel(mayHaveActed && !operation.atomic));
         }
@@ -347,7 +361,8 @@ final class StepCall implements DurableAttempts {
     private @Nullable Object decode(StoredRecord record) {
         try {
             if (record.kind() == Kind.FAILURE) {
-                return Failures.decode(record.payload(), Fingerprint.BYTES, operation.values);
+                return Failures.decode(
+                        record.payload(), Fingerprint.BYTES, operation.values, operation.method.getDeclaringClass());
             }
             Object value = operation.values.decode(record.payload(), Fingerprint.BYTES);
             Class<?> type = operation.method.getReturnType();

@@ -44,7 +44,13 @@ public record StoredRecord(
         MESSAGE,
         /** No message was sent in time. */
         TIMEOUT,
-        /** The run was blocked; the record's name is the reason. A replay skips this record. */
-        BLOCK
+        /** The run was blocked; the record's name is the reason. A replay skips this record. It has the position of the
+         * step whose programming error has ended the body, if any.
+         */
+        BLOCK,
+        /** The run has taken the patch with the record's name. */
+        PATCH,
+        /** An operator has retried the step at this position. A replay skips the earlier records from that step on. */
+        RETRY
     }
 }

@@ -20,6 +20,11 @@ final class Upkeep {
 
     private static final long LATE_MILLIS = 60_000;
 
+    /** While this process is idle, each retained run delays the next count by this much, up to a maximum. */
+    private static final long IDLE_MILLIS_PER_RUN = 15;
+
+    private static final long MAX_IDLE_MILLIS = 300_000;
+
     private final Engine engine;
     private final RunStore store;
     private final Monitoring monitoring;
@@ -27,7 +32,9 @@ final class Upkeep {
     private final AtomicBoolean starting = new AtomicBoolean();
     private volatile long startupEnd;
     private Set<SlowStep> published = Set.of();
-    private long nextCount;
+    private volatile boolean active;
+    private long nextPurge;
+    private long nextIdleCount;
 
     Upkeep(Engine engine, Monitoring monitoring, Runnable runAgain) {
         this.engine = engine;
@@ -41,13 +48,35 @@ final class Upkeep {
         starting.set(true);
     }
 
-    void run() {
-        if (engine.served.isEmpty()) {
-            return;
+    /** Notes that this process has started, executed or changed a run. */
+    void expectOtherCounts() {
+        if (!active) {
+            active = true;
         }
-        if (store.inbox().wakeReceivers()) {
-            engine.wakeAll();
+    }
+
+    void run() {
+        if (runBatch()) {
             runAgain.run();
+        }
+    }
+
+    /** Does all that is due, on the calling thread. */
+    void runAll() {
+        boolean more = true;
+        while (more) {
+            more = runBatch();
+        }
+    }
+
+    /** Returns whether more may be due. */
+    private synchronized boolean runBatch() {
+        if (engine.served.isEmpty()) {
+            return false;
+        }
+        boolean hasWoken = store.inbox().wakeReceivers();
+        if (hasWoken) {
+            engine.wakeAll();
         }
         long now = store.now();
         publishSlowSteps(now);
@@ -55,13 +84,27 @@ final class Upkeep {
         List<Served> untried = engine.served.values().stream()
                 .filter(each -> each.isClaiming() && !each.triedBlocked)
                 .toList();
-        if (now < nextCount && !started && untried.isEmpty()) {
-            return;
+        boolean isUrgent = started || !untried.isEmpty();
+        if (now < nextPurge && !isUrgent) {
+            return hasWoken;
         }
-        if (Math.max(store.purge(BATCH), store.inbox().purge(BATCH)) == BATCH) {
-            runAgain.run();
-            return;
+        int purged = store.purge(BATCH);
+        if (purged > 0) {
+            expectOtherCounts();
         }
+        if (Math.max(purged, store.inbox().purge(BATCH)) == BATCH) {
+            return true;
+        }
+        if (isUrgent || active || now >= nextIdleCount) {
+            active = false;
+            nextIdleCount = 0;
+            count(now, started, untried);
+        }
+        nextPurge = now + INTERVAL_MILLIS;
+        return hasWoken;
+    }
+
+    private void count(long now, boolean started, List<Served> untried) {
         List<Count> counts = monitoring.refresh();
         for (Count each : counts) {
             Served version = engine.served.get(each.name() + "#" + each.version());
@@ -75,7 +118,10 @@ final class Upkeep {
         if (started) {
             starting.set(false);
         }
-        nextCount = now + INTERVAL_MILLIS;
+        if (counts.stream().noneMatch(each -> each.state() == RunState.BLOCKED)) {
+            long runs = counts.stream().mapToLong(Count::runs).sum();
+            nextIdleCount = now + Math.min(MAX_IDLE_MILLIS, runs * IDLE_MILLIS_PER_RUN);
+        }
     }
 
     /**

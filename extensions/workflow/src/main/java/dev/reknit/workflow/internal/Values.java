@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.encoding.CallDecoding;
 import dev.reknit.runtime.encoding.CallEncoding;
 import dev.reknit.runtime.encoding.CallShape;
@@ -12,6 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,10 @@ final class Values {
 
     final @Nullable ClassLoader loader;
     private final StateTypes types;
+    private final List<Type> declared;
+    private final boolean declaresUnlinked;
+    private final Map<Class<?>, Values> ofExceptions = new ConcurrentHashMap<>();
+    private volatile boolean reportedOrder;
 
     /** Encodes only the JDK's types, so it needs no class of the application. */
     static final Values PLAIN = new Values(null, Stream.empty());
@@ -35,8 +43,10 @@ final class Values {
 
     Values(@Nullable ClassLoader loader, Stream<Type> declared) {
         this.loader = loader;
-        List<String> names = declared.flatMap(
-                        each -> Stream.of(each.getTypeName().split("[<>,?\\[\\] ]+")))
+        this.declared = declared.toList();
+        declaresUnlinked = this.declared.stream().map(Type::getTypeName).anyMatch(TableOrder::namesUnlinked);
+        List<String> names = this.declared.stream()
+                .flatMap(each -> Stream.of(each.getTypeName().split("[<>,?\\[\\] ]+")))
                 .filter(each -> !each.startsWith("java."))
                 .toList();
         types = StateTypes.of(loader, names, (type, key) -> {
@@ -44,15 +54,51 @@ final class Values {
         });
     }
 
+    /** Returns an encoding that also allows the types that the fields of an exception declare. */
+    Values within(Class<?> exception) {
+        return ofExceptions.computeIfAbsent(
+                exception, any -> new Values(loader, Stream.concat(declared.stream(), Stream.of(exception))));
+    }
+
     byte[] encode(@Nullable Object value) {
+        return encode(value, UnaryOperator.identity());
+    }
+
+    /** Encodes a value, with a substitute for each object that it refers to. */
+    byte[] encode(@Nullable Object value, UnaryOperator<Object> substitute) {
         if (value == null) {
             return new byte[0];
         }
+        TableOrder order = new TableOrder(declaresUnlinked);
+        byte[] bytes = write(value, each -> order.apply(substitute.apply(each)));
+        if (order.isDoubtful() && !reportedOrder) {
+            checkOrder(bytes);
+        }
+        return bytes;
+    }
+
+    /** Reports the first table of a copy whose order cannot be restored, such as one that a record has copied. */
+    private void checkOrder(byte[] bytes) {
+        try {
+            write(Objects.requireNonNull(decode(bytes, 0)), each -> {
+                if (!reportedOrder && TableOrder.isUnordered(each)) {
+                    reportedOrder = true;
+                    String types = declared.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
+                    Environment.current().publish(WorkflowCode.WORKFLOW_ORDER_NOT_RECORDED.with(types));
+                }
+                return each;
+            });
+        } catch (RuntimeException unreadable) {
+            // Whoever decodes the value reports this failure.
+        }
+    }
+
+    private byte[] write(Object value, UnaryOperator<Object> substitute) {
         ClassTable classes = new ClassTable();
         classes.allow(types);
         CallEncoding encoding = new CallEncoding(classes);
         encoding.begin().putReference(value);
-        int length = encoding.end((object, number) -> false);
+        int length = encoding.end((object, number) -> false, substitute);
         if (length > MAX_BYTES) {
             throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + MAX_BYTES
                     + "; store it elsewhere, and use its key");

@@ -1,11 +1,15 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -18,6 +22,8 @@ final class Waits {
     private static final long MAX_THREAD_WAIT_MILLIS = 10_000;
     private static final String SLEEP = "Workflows.sleep";
     private static final int ID_BYTES = 16;
+    private static final Method SLEEP_METHOD = api("sleep", Duration.class);
+    private static final Method RECEIVE_METHOD = api("receive", String.class, Class.class, Duration.class);
 
     private final Execution execution;
     private final Operation workflow;
@@ -31,13 +37,24 @@ final class Waits {
         this.workflow = workflow;
     }
 
+    private static Method api(String name, Class<?>... parameters) {
+        try {
+            return Workflows.class.getMethod(name, parameters);
+        } catch (NoSuchMethodException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
     void sleep(Duration duration) {
         long millis = millis(duration);
         int position = execution.nextPosition();
         StoredRecord record = replay(position, SLEEP);
         long due = dueIn(record != null ? record : begin(position, Kind.SLEEP, SLEEP, execution.waitStart() + millis));
         if (execution.isLive()) {
-            await(due, "", Workflows.class, "sleep");
+            if (execution.now() < due) {
+                execution.patches.setBetweenSteps(true);
+            }
+            await(due, "", SLEEP_METHOD);
         }
         // Do not check for cancellation once the sleep is over, because an earlier execution may have begun the next
         // step. That step handles the cancellation, so that it is compensated.
@@ -77,14 +94,31 @@ final class Waits {
         }
         T value = null;
         if (record.kind() == Kind.MESSAGE) {
-            ByteBuffer id = ByteBuffer.wrap(record.payload());
-            received.add(new UUID(id.getLong(), id.getLong()));
+            received.add(Objects.requireNonNull(messageId(record.payload())));
             value = decode(record, type, values);
         } else {
             timedOut = position;
         }
         execution.continueAfterWait(record.time());
         return Optional.ofNullable(value);
+    }
+
+    /** Returns the id of the message in the payload of a record; null if the payload is not readable. */
+    static @Nullable UUID messageId(byte[] payload) {
+        ByteBuffer id = ByteBuffer.wrap(payload);
+        return payload.length < ID_BYTES ? null : new UUID(id.getLong(), id.getLong());
+    }
+
+    /** Reports the messages that the run has not received. For use after its end. */
+    void reportUnread() {
+        StoredRun run = execution.run;
+        try {
+            List<Message> sent = execution.engine.store.inbox().list(run.name(), run.key());
+            UnreadMessages.reportEnded(
+                    sent.stream().filter(each -> !received.contains(each.id())).toList(), execution.engine.environment);
+        } catch (RuntimeException outage) {
+            execution.engine.report(outage); // The messages are reported when the run expires.
+        }
     }
 
     boolean hasTimedOutAt(int position) {
@@ -123,7 +157,7 @@ final class Waits {
             if (!recorded) {
                 begin(position, Kind.AWAIT, name, due);
             }
-            if (!execution.isCancelled() && workflow.canUnwind(Workflows.class, "receive")) {
+            if (!execution.isCancelled() && Unwinding.isSafe(workflow, RECEIVE_METHOD)) {
                 throw execution.park(due, name);
             }
             awaitOnThread(due, () -> next(topic, due) != null);
@@ -154,13 +188,13 @@ final class Waits {
      * safe.
      *
      * @param reason the reason to store for the waiting run
-     * @param called the method of the owner that the body has called
+     * @param called the method that the body has called
      */
-    void await(long due, String reason, Class<?> owner, String called) {
+    void await(long due, String reason, Method called) {
         execution.checkLive();
         if (!execution.isCancelled()
                 && due - execution.now() > MAX_THREAD_WAIT_MILLIS
-                && (execution.isUndoing() || workflow.canUnwind(owner, called))) {
+                && (execution.isUndoing() || Unwinding.isSafe(workflow, called))) {
             throw execution.park(due, reason);
         }
         awaitOnThread(due, () -> false);
@@ -172,10 +206,31 @@ final class Waits {
             execution.engine.clearSuspect(execution.run);
             Workers.Wait wait = Workers.beginWait();
             try (wait) {
-                sleepUntil(due, endsEarly);
+                Simulation simulation = execution.engine.simulation;
+                if (simulation == null) {
+                    sleepUntil(due, endsEarly);
+                } else {
+                    awaitSimulated(simulation, due, endsEarly);
+                }
             }
             execution.checkOutcome(null);
             execution.refresh();
+        }
+    }
+
+    private void awaitSimulated(Simulation simulation, long due, BooleanSupplier endsEarly) {
+        BooleanSupplier isOver = () -> {
+            execution.checkOutcome(null);
+            execution.refresh();
+            return execution.isCancelled() || endsEarly.getAsBoolean();
+        };
+        try {
+            boolean ended = false;
+            while (!ended && execution.now() < due) {
+                ended = simulation.await(TimeUnit.MILLISECONDS.toNanos(due - execution.now()), isOver);
+            }
+        } catch (InterruptedException interrupt) {
+            throw execution.suspend(0, interrupt);
         }
     }
 
@@ -208,7 +263,7 @@ final class Waits {
         return duration.isNegative() || duration.getNano() % 1_000_000 == 0 ? millis : millis + 1;
     }
 
-    private static long dueIn(StoredRecord record) {
+    static long dueIn(StoredRecord record) {
         return ByteBuffer.wrap(record.payload()).getLong();
     }
 

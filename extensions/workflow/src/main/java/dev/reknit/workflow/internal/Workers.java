@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.time.Simulation;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -28,6 +29,7 @@ final class Workers {
 
     private final ThreadPoolExecutor threads;
     private final Runnable onFreeSlot;
+    private final @Nullable Simulation simulation;
     private int slots = 1;
     private boolean strict;
     private int active;
@@ -39,7 +41,8 @@ final class Workers {
         void close();
     }
 
-    Workers(ThreadFactory factory, Runnable onFreeSlot) {
+    Workers(ThreadFactory factory, Runnable onFreeSlot, @Nullable Simulation simulation) {
+        this.simulation = simulation;
         this.onFreeSlot = onFreeSlot;
         threads =
                 new ThreadPoolExecutor(1, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), factory);
@@ -61,7 +64,8 @@ final class Workers {
     void execute(Runnable task) {
         count(1, 0);
         try {
-            threads.execute(() -> run(task));
+            Runnable inSlot = () -> run(task);
+            threads.execute(simulation == null ? inSlot : simulation.inBackground(inSlot));
         } catch (RuntimeException | Error noThread) {
             count(-1, 0);
             throw noThread;

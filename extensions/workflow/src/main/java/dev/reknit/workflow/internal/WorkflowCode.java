@@ -37,6 +37,21 @@ public enum WorkflowCode implements Condition {
             "step changed an argument, which a replay does not",
             "workflow step",
             "return the new value instead"),
+    WORKFLOW_ORDER_NOT_RECORDED(
+            Severity.WARN,
+            "a recorded set or map will iterate in another order after a restart",
+            "types",
+            "let records copy it into a LinkedHashSet or LinkedHashMap, and declare it as Set or Map"),
+    WORKFLOW_MESSAGE_UNREAD(
+            Severity.WARN,
+            "run has ended with unread messages",
+            "workflow key name messages",
+            "handle them by hand, and check their name"),
+    WORKFLOW_MESSAGE_EXPIRED(
+            Severity.WARN,
+            "unread messages have expired",
+            "workflow key name messages",
+            "handle them by hand, and check their key and name"),
     WORKFLOW_REPLAYED_OFTEN(
             Severity.WARN,
             "run approaches the limit of resumptions",

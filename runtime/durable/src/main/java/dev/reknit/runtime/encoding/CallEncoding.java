@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.types.ObjectQueue;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Encodes the arguments of calls, one call at a time, with the objects that they refer to. Objects are written by
@@ -79,10 +80,19 @@ public final class CallEncoding {
      * @throws StateCaptureException if an object cannot be saved
      */
     public int end(Known known) {
+        return end(known, UnaryOperator.identity());
+    }
+
+    /**
+     * Like {@link #end(Known)}, but writes a substitute in place of each object.
+     *
+     * @param substitute returns the object itself, or another object that is not written inline
+     */
+    public int end(Known known, UnaryOperator<Object> substitute) {
         if (!to.queue().isEmpty()) {
             UndoLog paused = UndoLog.pause();
             try {
-                writeObjects(known);
+                writeObjects(known, substitute);
             } finally {
                 UndoLog.resume(paused);
             }
@@ -90,7 +100,7 @@ public final class CallEncoding {
         return to.length();
     }
 
-    private void writeObjects(Known known) {
+    private void writeObjects(Known known, UnaryOperator<Object> substitute) {
         ObjectQueue queue = to.queue();
         while (!queue.isEmpty()) {
             long number = queue.number();
@@ -98,9 +108,10 @@ public final class CallEncoding {
             if (known.has(object, number)) {
                 continue;
             }
-            Serializer serializer = Serializers.of(object);
+            Object written = substitute.apply(object);
+            Serializer serializer = Serializers.of(written);
             int lengthAt = to.putHead(number, to.classOf(serializer));
-            serializer.write(object, to);
+            serializer.write(written, to);
             to.putLengthAt(lengthAt);
         }
     }

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.client;
 
-import dev.reknit.runtime.client.ClassCode.Kind;
-import dev.reknit.runtime.client.ClassCode.Use;
+import dev.reknit.runtime.internal.ClassCode;
+import dev.reknit.runtime.internal.ClassCode.Kind;
+import dev.reknit.runtime.internal.ClassCode.Use;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;

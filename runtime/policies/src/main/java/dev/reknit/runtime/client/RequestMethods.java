@@ -5,8 +5,8 @@ import static dev.reknit.runtime.client.Idempotency.NOT_IDEMPOTENT;
 import static dev.reknit.runtime.client.Idempotency.NO_REQUEST;
 import static dev.reknit.runtime.client.Idempotency.UNKNOWN;
 
-import dev.reknit.runtime.client.ClassCode.Kind;
-import dev.reknit.runtime.client.ClassCode.Use;
+import dev.reknit.runtime.internal.ClassCode.Kind;
+import dev.reknit.runtime.internal.ClassCode.Use;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

@@ -3,7 +3,8 @@ package dev.reknit.runtime.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.runtime.client.ClassCode.Kind;
+import dev.reknit.runtime.internal.ClassCode;
+import dev.reknit.runtime.internal.ClassCode.Kind;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

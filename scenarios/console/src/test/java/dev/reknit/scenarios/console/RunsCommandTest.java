@@ -40,6 +40,8 @@ class RunsCommandTest {
                     .contains("at com.acme.Checkout.failIfBroken")
                     .isEqualTo(runs(1, pid, "show Checkout.place stuck"));
 
+            showsUnread(pid);
+            showsUnread(store);
             retries(shop, pid);
             endings(shop, pid);
             bulk(shop, pid);
@@ -88,6 +90,8 @@ class RunsCommandTest {
                     .doesNotContain("stuck");
             assertThat(runs(1, store, "show Checkout.place stuck"))
                     .containsPattern("failure +2 +charge .*IllegalStateException");
+            showsUnread(store);
+            showsUnread(store.url());
             runs(0, store, "pause");
             assertThat(runs(1, shop.process().pid(), "list")).contains("paused");
             runs(0, store, "resume");
@@ -105,6 +109,15 @@ class RunsCommandTest {
             assertThat(runs(0, place, "show Checkout.place preorder-1")).contains("waiting: until", "sleep");
             assertThat(runs(0, place, "show Checkout.place preorder-2")).contains("waiting: until", "sleep");
         });
+    }
+
+    private static void showsUnread(Object place) {
+        assertThat(runs(0, place, "show Checkout.place preorder-2")).contains("UNREAD MESSAGE", "gift wrap");
+        assertThat(runs(0, place, "show Checkout.place preorder-2 --json"))
+                .contains("\"unread\":[{\"name\":\"gift wrap\"");
+        assertThat(runs(0, place, "show Checkout.place preorder-1")).doesNotContain("UNREAD");
+        assertThat(runs(3, place, "show Checkout.place never-placed"))
+                .contains("no run", "for that key: 1 (gift wrap)");
     }
 
     private void restoredCopyIsPaused(Path store) {

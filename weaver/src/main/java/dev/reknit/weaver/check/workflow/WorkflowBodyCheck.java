@@ -9,10 +9,8 @@ import dev.reknit.weaver.check.Shape;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.Declarations;
-import dev.reknit.weaver.model.HandledCalls;
 import dev.reknit.weaver.model.Marks;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -48,7 +46,6 @@ final class WorkflowBodyCheck {
 
     void check() {
         new ParallelSteps(subject, calls).check(body, problems);
-        new MissedCatches(subject, calls).check(body, problems);
         checkWaits();
         checkFields();
         for (Access each : body) {
@@ -63,28 +60,17 @@ final class WorkflowBodyCheck {
     }
 
     private void checkWaits() {
-        String member = subject.guarded().name() + subject.guarded().descriptor();
-        Set<String> handled = new HashSet<>();
-        CodeUses.read(
-                subject.index(),
-                subject.type().name(),
-                each -> each.equals(member) ? new HandledCalls(null, handled) : null);
-        for (Access each : body) {
+        for (Access each :
+                calls.reach(body.stream().filter(call -> call.isUnderHandler).toList())) {
             String name = each.use.name();
             boolean waits = each.use.owner().equals(WorkflowCalls.WORKFLOWS) && WAITS.contains(name);
-            if ((waits
-                            || calls.step(each)
-                                    .filter(WorkflowBodyCheck::hasLongDelay)
-                                    .isPresent())
-                    && (each.isLambda()
-                            || handled.contains(name)
-                            || !calls.of(subject).contains(each))) {
+            if (waits
+                    || calls.step(each).filter(WorkflowBodyCheck::hasLongDelay).isPresent()) {
                 problems.warning(
                         WeaveCode.ATTRIBUTE_INEFFECTIVE,
                         subject,
                         "keeps its thread during " + (waits ? "Workflows." + name : "the retry delays of " + name)
-                                + "; call it in the method itself, outside of lambdas, try-finally,"
-                                + " catch (Throwable), resources and monitors");
+                                + "; call it outside of try-finally, catch (Throwable), resources and monitors");
             }
         }
     }

@@ -6,8 +6,6 @@ import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
-import java.io.IOException;
-import java.net.Socket;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -344,15 +342,13 @@ final class WorkflowCases {
         void brief() {}
 
         @Workflow
-        @Expect("warning: @Workflow: keeps its thread during the retry delays of slow; call it in the method"
-                + " itself, outside of lambdas, try-finally, catch (Throwable), resources and monitors")
         void byReference(List<String> items) {
             items.forEach(this::slow);
         }
 
         @Workflow
-        @Expect("warning: @Workflow: keeps its thread during the retry delays of growing; call it in the method"
-                + " itself, outside of lambdas, try-finally, catch (Throwable), resources and monitors")
+        @Expect("warning: @Workflow: keeps its thread during the retry delays of growing; call it outside of"
+                + " try-finally, catch (Throwable), resources and monitors")
         void underFinally() {
             slow("frees its thread");
             try {
@@ -360,90 +356,6 @@ final class WorkflowCases {
                 growing();
             } finally {
                 brief();
-            }
-        }
-    }
-
-    @SuppressWarnings("serial")
-    static class Catches {
-        static class Opaque extends IOException {
-            final Socket socket;
-
-            Opaque(long attempt, Socket socket) {
-                super(attempt + " at port " + socket.getPort());
-                this.socket = socket;
-            }
-        }
-
-        static class Tolerant extends RuntimeException {
-            Tolerant(Socket socket) {
-                super(socket == null ? "" : socket.toString());
-            }
-        }
-
-        static class Saved extends RuntimeException {
-            final List<String> items;
-
-            Saved(List<String> items) {
-                super(items.get(0));
-                this.items = items;
-            }
-        }
-
-        static class Second extends RuntimeException {
-            Second(Socket socket) {
-                this(socket.toString());
-            }
-
-            private Second(String message) {
-                super(message.trim());
-            }
-        }
-
-        @Step
-        void call() throws Opaque, Tolerant, Saved, Second {}
-
-        @Workflow
-        @Expect("warning: @Workflow: will not catch Opaque from the step call, because one of its fields"
-                + " cannot be recorded; catch it inside the step, or catch StepFailedException")
-        boolean missed() throws Exception {
-            try {
-                call();
-                return true;
-            } catch (Opaque failure) {
-                return false;
-            }
-        }
-
-        @Workflow
-        @Expect("warning: @Workflow: will not catch Opaque from the step call, because one of its fields"
-                + " cannot be recorded; catch it inside the step, or catch StepFailedException")
-        boolean missedBySuperclass() throws Exception {
-            try {
-                call();
-                return true;
-            } catch (IOException failure) {
-                return false;
-            }
-        }
-
-        @Workflow
-        boolean rebuilt() throws Exception {
-            try {
-                call();
-                return true;
-            } catch (Tolerant | Saved | Second failure) {
-                return false;
-            }
-        }
-
-        @Workflow
-        boolean catchesAll() throws Exception {
-            try {
-                call();
-                return true;
-            } catch (Exception failure) {
-                return false;
             }
         }
     }

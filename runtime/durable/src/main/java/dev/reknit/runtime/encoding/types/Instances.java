@@ -36,7 +36,7 @@ public final class Instances {
     /**
      * Returns a constructor that allocates an object of a class, and runs only the given constructor of a superclass.
      */
-    static Constructor<?> allocator(Class<?> type, Constructor<?> inherited) {
+    public static Constructor<?> allocator(Class<?> type, Constructor<?> inherited) {
         try {
             // Use reflection, because the compiler's warning about this class cannot be suppressed.
             Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");

@@ -1,21 +1,25 @@
-package dev.reknit.runtime.client;
+package dev.reknit.runtime.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads from a class file the methods and fields that each method uses. The class file layout is defined in the JVM
- * specification, chapters 4 and 6. The runtime rather than the weaver reads the file, because pool members, lambdas and
- * classes under an aspect are not woven.
+ * specification, chapters 4 and 6. The runtime rather than the weaver reads the file, because pool members, lambdas, the
+ * helper methods of workflows and classes under an aspect are not woven.
  */
-final class ClassCode {
+public final class ClassCode {
     private static final int GETSTATIC = 178;
     private static final int GETFIELD = 180;
     private static final int INVOKEVIRTUAL = 182;
@@ -27,6 +31,7 @@ final class ClassCode {
     private static final int LOOKUPSWITCH = 171;
     private static final int WIDE = 196;
     private static final int IINC = 132;
+    private static final int CLASS = 7;
     private static final int METHOD_HANDLE = 15;
     private static final int REF_INVOKE_VIRTUAL = 5;
 
@@ -44,7 +49,7 @@ final class ClassCode {
             + "55";
 
     /** How code uses a member. */
-    enum Kind {
+    public enum Kind {
         CALL,
         /** The method is the code of a lambda, or the target of a method reference. */
         LAMBDA,
@@ -58,7 +63,7 @@ final class ClassCode {
      * @param owner the binary name of the class that the code names
      * @param factory for a lambda, a descriptor of its captured values and its interface; otherwise empty
      */
-    record Use(Kind kind, String owner, String name, String descriptor, String factory) {}
+    public record Use(Kind kind, String owner, String name, String descriptor, String factory) {}
 
     private record Constant(int tag, int first, int second) {}
 
@@ -66,6 +71,9 @@ final class ClassCode {
     private final Map<Integer, String> strings = new HashMap<>();
     private final Map<Integer, Constant> constants = new HashMap<>();
     private final Map<String, byte[]> code = new HashMap<>();
+    /** For each method, the offsets of the instructions whose errors a handler or a {@code finally} block sees. */
+    private final Map<String, BitSet> handled = new HashMap<>();
+
     private final List<List<Integer>> bootstrapArguments = new ArrayList<>();
 
     private ClassCode(byte[] file) {
@@ -77,7 +85,28 @@ final class ClassCode {
      *
      * @throws IOException if the class has no readable class file
      */
-    static Map<String, List<Use>> of(Class<?> type) throws IOException {
+    public static Map<String, List<Use>> of(Class<?> type) throws IOException {
+        return read(type).uses(false);
+    }
+
+    /**
+     * Like {@link #of}, but returns only the uses under a {@code finally} block, a monitor, or a handler of
+     * {@link Error} or {@link Throwable}.
+     */
+    public static Map<String, List<Use>> underHandlers(Class<?> type) throws IOException {
+        return read(type).uses(true);
+    }
+
+    /** Returns the binary names of the classes that a class creates, catches, declares as thrown or otherwise uses. */
+    public static List<String> namedClasses(Class<?> type) throws IOException {
+        ClassCode file = read(type);
+        return file.constants.values().stream()
+                .filter(each -> each.tag == CLASS)
+                .map(each -> file.string(each.first).replace('/', '.'))
+                .toList();
+    }
+
+    private static ClassCode read(Class<?> type) throws IOException {
         try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
             if (file == null) {
                 throw new IOException("no class file of " + type.getName());
@@ -88,21 +117,34 @@ final class ClassCode {
         }
     }
 
-    private Map<String, List<Use>> read() throws IOException {
+    private ClassCode read() throws IOException {
         in.skipNBytes(8); // magic, version
         readConstants();
         in.skipNBytes(6); // flags, class, superclass
         in.skipNBytes(2L * next()); // interfaces
         for (int table = 0; table < 2; table++) { // fields, methods
             for (int left = next(); left > 0; left--) {
-                in.skipNBytes(2);
-                readAttributes(string(next()) + string(next()));
+                boolean isSynchronized = Modifier.isSynchronized(next());
+                String member = string(next()) + string(next());
+                readAttributes(member);
+                if (isSynchronized && code.containsKey(member)) {
+                    Objects.requireNonNull(handled.get(member)).set(0, code.get(member).length);
+                }
             }
         }
         readAttributes("");
+        return this;
+    }
+
+    private Map<String, List<Use>> uses(boolean onlyHandled) throws IOException {
         Map<String, List<Use>> uses = new HashMap<>();
-        for (Map.Entry<String, byte[]> each : code.entrySet()) {
-            uses.put(each.getKey(), uses(ByteBuffer.wrap(each.getValue())));
+        try {
+            for (Map.Entry<String, byte[]> each : code.entrySet()) {
+                BitSet offsets = onlyHandled ? handled.get(each.getKey()) : null;
+                uses.put(each.getKey(), uses(ByteBuffer.wrap(each.getValue()), offsets));
+            }
+        } catch (IndexOutOfBoundsException malformed) {
+            throw new IOException("malformed code", malformed);
         }
         return uses;
     }
@@ -113,7 +155,7 @@ final class ClassCode {
             int tag = in.readUnsignedByte();
             switch (tag) {
                 case 1 -> strings.put(i, in.readUTF());
-                case 7, 8, 16, 19, 20 -> constants.put(i, new Constant(tag, next(), 0));
+                case CLASS, 8, 16, 19, 20 -> constants.put(i, new Constant(tag, next(), 0));
                 case METHOD_HANDLE -> constants.put(i, new Constant(tag, in.readUnsignedByte(), next()));
                 case 3, 4, 9, 10, 11, 12, 17, 18 -> constants.put(i, new Constant(tag, next(), next()));
                 case 5, 6 -> constants.put(i++, new Constant(tag, in.readInt(), in.readInt())); // two entries
@@ -130,13 +172,29 @@ final class ClassCode {
                 in.skipNBytes(4); // stack, locals
                 byte[] instructions = in.readNBytes(in.readInt());
                 code.put(member, instructions);
-                in.skipNBytes(length - 8L - instructions.length);
+                int handlers = next();
+                handled.put(member, readHandlers(handlers));
+                in.skipNBytes(length - 10L - instructions.length - 8L * handlers);
             } else if (name.equals("BootstrapMethods")) {
                 readBootstrapMethods();
             } else {
                 in.skipNBytes(length);
             }
         }
+    }
+
+    private BitSet readHandlers(int count) throws IOException {
+        BitSet offsets = new BitSet();
+        for (int left = count; left > 0; left--) {
+            int start = next();
+            int end = next();
+            in.skipNBytes(2);
+            int type = next();
+            if (type == 0 || string(constant(type).first).matches("java/lang/(Error|Throwable)")) {
+                offsets.set(start, end);
+            }
+        }
+        return offsets;
     }
 
     private void readBootstrapMethods() throws IOException {
@@ -150,9 +208,12 @@ final class ClassCode {
         }
     }
 
-    private List<Use> uses(ByteBuffer instructions) throws IOException {
+    private List<Use> uses(ByteBuffer instructions, @Nullable BitSet offsets) throws IOException {
         List<Use> uses = new ArrayList<>();
         for (int at = 0; at < instructions.limit(); at += length(instructions, at)) {
+            if (offsets != null && !offsets.get(at)) {
+                continue;
+            }
             int opcode = Byte.toUnsignedInt(instructions.get(at));
             if (opcode == GETFIELD) {
                 uses.add(use(Kind.FIELD, instructions.getChar(at + 1), ""));
