@@ -62,23 +62,7 @@ record Options(
 
     /** Returns whether a class is included and not excluded. Its name may have dots or slashes. */
     boolean covers(String name) {
-        if (include.isEmpty() && exclude.isEmpty()) {
-            return true;
-        }
-        boolean excluded = fitsAny(exclude, name);
-        return (include.isEmpty() || fitsAny(include, name)) && !excluded;
-    }
-
-    /**
-     * Returns whether any pattern matches a name. Tests every pattern, so that each matching pattern is recorded as
-     * used.
-     */
-    private static boolean fitsAny(List<ClassNamePattern> patterns, String name) {
-        boolean fits = false;
-        for (ClassNamePattern each : patterns) {
-            fits |= each.fits(name);
-        }
-        return fits;
+        return (include.isEmpty() && exclude.isEmpty()) || ClassNamePattern.select(name, include, exclude);
     }
 
     /** Returns the patterns that have matched no class so far. */

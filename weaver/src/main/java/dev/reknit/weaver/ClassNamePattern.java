@@ -1,5 +1,6 @@
 package dev.reknit.weaver;
 
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -66,5 +67,20 @@ public final class ClassNamePattern {
     @Override
     public String toString() {
         return text;
+    }
+
+    /** Returns whether a name is included, which all are without patterns, and is not excluded. */
+    public static boolean select(String name, List<ClassNamePattern> includes, List<ClassNamePattern> excludes) {
+        boolean excluded = fitsAny(excludes, name);
+        return (includes.isEmpty() || fitsAny(includes, name)) && !excluded;
+    }
+
+    /** Tests every pattern, without short-circuiting, so that each one that matches is marked as used. */
+    private static boolean fitsAny(List<ClassNamePattern> patterns, String name) {
+        boolean fits = false;
+        for (ClassNamePattern each : patterns) {
+            fits |= each.fits(name);
+        }
+        return fits;
     }
 }

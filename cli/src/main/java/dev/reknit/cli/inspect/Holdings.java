@@ -100,11 +100,6 @@ public final class Holdings {
         return index.leases().current();
     }
 
-    /** Returns the objects that have checkpoint files or log records. */
-    public Set<Identity> unpacked() {
-        return unpacked;
-    }
-
     /** Returns the names of the classes. */
     public Set<String> names() {
         requirePacks();

@@ -3,6 +3,39 @@
  * {@link dev.reknit.runtime.Gate}, the constant that a woven method holds; then {@link dev.reknit.runtime.Run}, a call
  * that has left the fast path; then {@link dev.reknit.runtime.Policy}. This package imports no policy:
  * {@link dev.reknit.runtime.PolicyFactories} finds them by name.
+ *
+ * <p>The package is flat, because many of its classes are released and keep their names. Its files by subject:
+ *
+ * <ul>
+ *   <li>Entry points for applications: {@code Reknit}, {@code Environment}, {@code Guard}, {@code PolicySettings},
+ *       {@code GuardedClient}, {@code GuardedLambda}, {@code CurrentAttempt}, {@code Deadline}.
+ *   <li>Entry points for woven code and containers: {@code Gate}, {@code CallSites}, {@code GuardTarget},
+ *       {@code MethodGuard}, {@code InterceptedMethod}, {@code SharedPath}, {@code Bypass}, {@code Detour},
+ *       {@code SuperCalls}, {@code Guards}, {@code Generated}, {@code Woven}.
+ *   <li>Reading annotations: {@code Declared}, {@code MetaAnnotations}, {@code WrittenAttributes}, {@code Supertypes},
+ *       {@code Guarded}, {@code GuardedMethod}, {@code GuardedField}, {@code PooledMethod}, {@code FallbackMethods},
+ *       {@code Invoker}, {@code Violation}, {@code ConfiguredFailures}, {@code IdlePolicies}.
+ *   <li>Plans: {@code Plan}, {@code PlanBuilder}, {@code PlanContext}, {@code PlanListener}, {@code Policy},
+ *       {@code PolicyFactory}, {@code PolicyFactories}, {@code Position}, {@code Way}, {@code WayCache},
+ *       {@code FastPaths}, {@code SetupFailures}, {@code States}, {@code PerClass}, {@code Leasing},
+ *       {@code LazyConfiguration}.
+ *   <li>Running a call: {@code Admission}, {@code CountedAdmission}, {@code MarkedAdmission}, {@code Run},
+ *       {@code Attempt}, {@code Layer}, {@code LayerChain}, {@code CallDriver}, {@code StageDriver},
+ *       {@code CallMemory}, {@code Pause}, {@code StandInScope}, {@code OpenResults}, {@code Suppressed}.
+ *   <li>Classifying outcomes: {@code Classification}, {@code FailureMatcher}, {@code Causes}, {@code OutcomePredicate},
+ *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}.
+ *   <li>Asynchronous results: {@code Stages}, {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
+ *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},
+ *       {@code LaterWork}, {@code Coroutines}, {@code SuspendFunction}, {@code SuspendedCall}.
+ *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code StrayAttempt},
+ *       {@code CapturedContext}, {@code Carried}.
+ *   <li>Events, traces and management: {@code BrokenListeners}, {@code ListenerFrame}, {@code EventCounts},
+ *       {@code CallNumbers}, {@code CallTrace}, {@code Tracing}, {@code Observer}, {@code Observers}, {@code Managed},
+ *       {@code MethodStatus}, {@code Description}.
+ *   <li>Services and modules: {@code Parts}, {@code InstanceSource}, {@code FaultInjection}, {@code RateLimitStore},
+ *       {@code RateLimitStores}, {@code WorkflowPolicies}, {@code OpenPackages}, {@code PackageOpener},
+ *       {@code PoliciesOpener}, {@code ContainerMade}, {@code GeneratedClasses}.
+ * </ul>
  */
 @NullMarked
 package dev.reknit.runtime;

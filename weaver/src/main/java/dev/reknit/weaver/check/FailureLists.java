@@ -103,7 +103,7 @@ public final class FailureLists {
                         each,
                         null,
                         "is in " + on + " too, and " + except + " takes precedence; keep it in one of the two");
-            } else if (covered(each, skipped)) {
+            } else if (Namesakes.covers(at, skipped, each)) {
                 problems.warning(
                         at.declaration(),
                         on,
@@ -138,20 +138,11 @@ public final class FailureLists {
 
     private boolean isAllCovered(List<Type> types, List<Type> by) {
         for (Type each : types) {
-            if (!covered(each, by)) {
+            if (!Namesakes.covers(at, by, each)) {
                 return false;
             }
         }
         return true;
-    }
-
-    private boolean covered(Type type, List<Type> by) {
-        for (Type each : by) {
-            if (at.types().is(type.getInternalName(), each.getInternalName())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**

@@ -79,7 +79,7 @@ public final class Namesakes {
         return Type.getType(ForeignFailures.thrownBy(policy));
     }
 
-    private static boolean covers(Subject at, List<Type> types, Type ours) {
+    static boolean covers(Subject at, List<Type> types, Type ours) {
         for (Type each : types) {
             if (at.types().is(ours.getInternalName(), each.getInternalName())) {
                 return true;

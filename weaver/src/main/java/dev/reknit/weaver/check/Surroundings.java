@@ -87,12 +87,12 @@ public final class Surroundings {
         for (Use next = ahead.poll(); next != null; next = ahead.poll()) {
             if (seen.add(next)) {
                 String from = next.owner();
-                code.of(next).forEach(each -> look(each, from));
+                code.of(next).forEach(each -> visit(each, from));
             }
         }
     }
 
-    private void look(Use use, String from) {
+    private void visit(Use use, String from) {
         if (RawClassFile.isPlatform(use.owner())) {
             if (!use.isField()) {
                 platform.called(use.owner(), use.name(), use.descriptor());
@@ -100,16 +100,16 @@ public final class Surroundings {
             return;
         }
         if (use.isField()) {
-            lookAtField(use);
+            visitField(use);
         } else if (outermost(use.owner()).equals(outermost(subject.type().name()))) {
             ahead.add(use);
         }
         if (!use.owner().equals(from)) {
-            lookAtOwner(use);
+            visitOwner(use);
         }
     }
 
-    private void lookAtField(Use use) {
+    private void visitField(Use use) {
         FieldModel field = subject.index()
                 .find(use.owner())
                 .flatMap(each -> each.field(use.name()))
@@ -119,7 +119,7 @@ public final class Surroundings {
         }
     }
 
-    private void lookAtOwner(Use use) {
+    private void visitOwner(Use use) {
         ClassModel owner = subject.index().find(use.owner()).orElse(null);
         if (owner == null || !isOfAnother(use)) {
             return;

@@ -287,4 +287,13 @@ public final class ClassIndex {
         }
         return complete ? Optional.of(false) : Optional.empty();
     }
+
+    /** As {@link #read}, but returns null on a failure, which is reported when that class is woven. */
+    public byte @Nullable [] tryRead(String name) {
+        try {
+            return read(name);
+        } catch (RuntimeException | LinkageError unreadable) {
+            return null;
+        }
+    }
 }

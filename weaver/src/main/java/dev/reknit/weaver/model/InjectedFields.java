@@ -155,15 +155,6 @@ public final class InjectedFields {
         return false;
     }
 
-    private static boolean startsWithAny(String text, Iterable<String> prefixes) {
-        for (String each : prefixes) {
-            if (text.startsWith(each)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Writes the implied {@code @Ephemeral} annotation to a field of the woven class, where the runtime reads it. */
     public static void annotate(ClassModel type, String name, @Nullable FieldVisitor into) {
         FieldModel field = type.field(name).orElse(null);
@@ -173,5 +164,15 @@ public final class InjectedFields {
                 into.visitAnnotation(ASSUMED_BEAN, true).visitEnd();
             }
         }
+    }
+
+    /** Returns whether a name starts with any of the prefixes. */
+    public static boolean startsWithAny(String text, Iterable<String> prefixes) {
+        for (String each : prefixes) {
+            if (text.startsWith(each)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -21,17 +21,7 @@ final class ClassFilter {
     /** Whether a class file is chosen; its path is relative to its directory, with slashes. */
     boolean matches(String path) {
         String name = path.endsWith(".class") ? path.substring(0, path.length() - ".class".length()) : path;
-        boolean excluded = fitsAny(excludes, name);
-        return (includes.isEmpty() || fitsAny(includes, name)) && !excluded;
-    }
-
-    /** Tests every pattern, without short-circuiting, so that each one that matches is marked as used. */
-    private static boolean fitsAny(List<ClassNamePattern> patterns, String name) {
-        boolean fits = false;
-        for (ClassNamePattern each : patterns) {
-            fits |= each.fits(name);
-        }
-        return fits;
+        return ClassNamePattern.select(name, includes, excludes);
     }
 
     /** Returns a warning for each pattern that matched no class. */

@@ -70,7 +70,7 @@ final class AttemptsWrapper {
         Label attempt = new Label();
         Label attempted = new Label();
         Label handler = new Label();
-        Label tell = new Label();
+        Label report = new Label();
         Label decided = new Label();
         emit.protect(entered, attempted, handler);
 
@@ -85,13 +85,13 @@ final class AttemptsWrapper {
         emit.callWithParameters(inner);
         code.visitLabel(attempted);
         emit.storeResult(result);
-        look(result);
+        inspectResult(result);
         code.visitVarInsn(Opcodes.ALOAD, run);
-        code.visitJumpInsn(Opcodes.IFNONNULL, tell);
-        leave(concat(locals, emit.resultFrame()), result, tell);
+        code.visitJumpInsn(Opcodes.IFNONNULL, report);
+        leave(concat(locals, emit.resultFrame()), result, report);
         emit.returnResult(result);
 
-        code.visitLabel(tell);
+        code.visitLabel(report);
         emit.frame(concat(locals, emit.resultFrame()));
         gate.load(code, owner);
         code.visitVarInsn(Opcodes.ALOAD, run);
@@ -126,7 +126,7 @@ final class AttemptsWrapper {
     }
 
     /** Lets the gate inspect a result declared as {@code Object}, and warn if it turns out to be deferred work. */
-    private void look(int result) {
+    private void inspectResult(int result) {
         if (emit.result().getDescriptor().equals("L" + Names.OBJECT + ";")) {
             gate.load(code, owner);
             emit.loadSelf();

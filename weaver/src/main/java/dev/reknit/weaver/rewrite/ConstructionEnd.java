@@ -4,49 +4,29 @@ import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassModel;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
-import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Notifies the gate of a durable class at each return from a constructor. A constructor that delegates with
  * {@code this(…)} leaves the notification to the constructor that it calls, so the rest of its own body runs after the
  * notification.
  */
-final class ConstructionEnd extends MethodVisitor {
+final class ConstructionEnd extends ConstructorVisitor {
     /** The stack slots for the gate and the object. */
     private static final int STACK = 2;
 
     private final ClassModel type;
     private final Constant gate;
-    private int pending;
-    private boolean found;
     private boolean leaves;
 
     ConstructionEnd(MethodVisitor next, ClassModel type, Constant gate) {
-        super(OpenedClassReader.ASM_API, next);
+        super(next);
         this.type = type;
         this.gate = gate;
     }
 
     @Override
-    public void visitTypeInsn(int opcode, String created) {
-        if (opcode == Opcodes.NEW) {
-            pending++;
-        }
-        super.visitTypeInsn(opcode, created);
-    }
-
-    @Override
-    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
-        if (found || !name.equals("<init>")) {
-            return;
-        }
-        if (pending > 0) {
-            pending--;
-        } else {
-            found = true;
-            leaves = owner.equals(type.name());
-        }
+    void initialized(String owner) {
+        leaves = owner.equals(type.name());
     }
 
     @Override

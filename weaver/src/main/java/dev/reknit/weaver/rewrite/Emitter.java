@@ -94,31 +94,29 @@ final class Emitter {
 
     /** Calls a method of the same class and descriptor, passing on the parameters. */
     void callWithParameters(String name) {
-        int local = 0;
-        if (!method.isStatic()) {
-            code.visitVarInsn(Opcodes.ALOAD, local++);
-        }
-        for (Type each : parameters) {
-            code.visitVarInsn(each.getOpcode(Opcodes.ILOAD), local);
-            local += each.getSize();
-        }
-        int opcode = method.isStatic() ? Opcodes.INVOKESTATIC : Opcodes.INVOKESPECIAL;
-        code.visitMethodInsn(opcode, owner, name, method.descriptor(), isInterface);
+        callOwn(name, method.descriptor(), -1);
     }
 
     /** Calls the body that writes an undo log, passing the log and the parameters. */
     void callWithLog(LoggingBody body, int log) {
+        callOwn(body.name(), body.descriptor(), log);
+    }
+
+    /** Passes the local variable {@code log} before the parameters, unless it is negative. */
+    private void callOwn(String name, String descriptor, int log) {
         int local = 0;
         if (!method.isStatic()) {
             code.visitVarInsn(Opcodes.ALOAD, local++);
         }
-        code.visitVarInsn(Opcodes.ALOAD, log);
+        if (log >= 0) {
+            code.visitVarInsn(Opcodes.ALOAD, log);
+        }
         for (Type each : parameters) {
             code.visitVarInsn(each.getOpcode(Opcodes.ILOAD), local);
             local += each.getSize();
         }
         int opcode = method.isStatic() ? Opcodes.INVOKESTATIC : Opcodes.INVOKESPECIAL;
-        code.visitMethodInsn(opcode, owner, body.name(), body.descriptor(), isInterface);
+        code.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
     }
 
     /** Whether the method is static, or its class is final so that the receiver is always of exactly that class. */

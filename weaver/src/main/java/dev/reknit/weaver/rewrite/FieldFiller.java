@@ -6,50 +6,27 @@ import java.util.Map;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
-import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Initializes an object's {@code @Redundant} fields right after the superclass constructor returns, so that the rest of
  * the constructor can use them. A constructor that delegates with {@code this(…)} leaves the initialization to the
  * constructor that it calls.
- *
- * <p>The {@code super(…)} call is the first constructor call without a pending {@code new}, because compilers emit its
- * arguments, including any objects that they create, directly before the call.
  */
-final class FieldFiller extends MethodVisitor {
+final class FieldFiller extends ConstructorVisitor {
     /** The stack slots needed to fill an instance field: the object, the constant, and the object again. */
     private static final int STACK = 3;
 
     private final ClassModel type;
     private final Map<FieldModel, Constant> fields;
-    private int pending;
-    private boolean done;
 
     FieldFiller(MethodVisitor next, ClassModel type, Map<FieldModel, Constant> fields) {
-        super(OpenedClassReader.ASM_API, next);
+        super(next);
         this.type = type;
         this.fields = fields;
     }
 
     @Override
-    public void visitTypeInsn(int opcode, String created) {
-        if (opcode == Opcodes.NEW) {
-            pending++;
-        }
-        super.visitTypeInsn(opcode, created);
-    }
-
-    @Override
-    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
-        if (done || opcode != Opcodes.INVOKESPECIAL || !name.equals("<init>")) {
-            return;
-        }
-        if (pending > 0) {
-            pending--;
-            return;
-        }
-        done = true;
+    void initialized(String owner) {
         if (owner.equals(type.superName())) {
             for (Map.Entry<FieldModel, Constant> each : fields.entrySet()) {
                 if (!each.getKey().isStatic()) {

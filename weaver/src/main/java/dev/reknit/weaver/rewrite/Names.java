@@ -22,7 +22,6 @@ import net.bytebuddy.jar.asm.Type;
 final class Names {
     static final String GENERATED = Type.getDescriptor(Generated.class);
     static final String GATE = Type.getInternalName(Gate.class);
-    static final String GATE_DESCRIPTOR = Type.getDescriptor(Gate.class);
     static final String WAY = Type.getInternalName(Way.class);
     static final String ADMISSION = Type.getInternalName(Admission.class);
     static final String RUN = Type.getInternalName(Run.class);

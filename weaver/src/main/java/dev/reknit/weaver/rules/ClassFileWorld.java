@@ -44,7 +44,7 @@ final class ClassFileWorld extends BcelWorld {
         if (name.equals(given) && givenFile != null) {
             return delegate(type, name, givenFile);
         }
-        byte[] classFile = read(name.replace('.', '/'));
+        byte[] classFile = index.tryRead(name.replace('.', '/'));
         if (classFile == null) {
             return null;
         }
@@ -61,14 +61,6 @@ final class ClassFileWorld extends BcelWorld {
                     type, new ClassParser(new ByteArrayInputStream(classFile), name).parse(), false, false);
         } catch (IOException damaged) {
             throw new UncheckedIOException(damaged);
-        }
-    }
-
-    private byte @Nullable [] read(String name) {
-        try {
-            return index.read(name);
-        } catch (RuntimeException | LinkageError unreadable) {
-            return null;
         }
     }
 }

@@ -84,13 +84,13 @@ final class Supertypes {
     private Known known(String name, int depth, ClassFiles near) {
         Known found = known.get(name);
         if (found == null) {
-            found = look(name, depth, near);
+            found = examine(name, depth, near);
             known.put(name, found);
         }
         return found;
     }
 
-    private Known look(String name, int depth, ClassFiles near) {
+    private Known examine(String name, int depth, ClassFiles near) {
         Map<String, TypeName> above = new LinkedHashMap<>();
         boolean[] passedOn = new boolean[annotations.size()];
         above.put(name, TypeName.of(name));

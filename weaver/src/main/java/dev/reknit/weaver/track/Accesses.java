@@ -54,7 +54,7 @@ final class Accesses {
         named.forEach((name, references) -> {
             byHandles.addAll(unknown(references));
             Map<MemberReference, MemberReference> others = others(name, references);
-            byte[] classFile = others.isEmpty() ? null : read(name);
+            byte[] classFile = others.isEmpty() ? null : index.tryRead(name);
             if (classFile != null) {
                 add(name, new FieldUses(index, others).in(classFile));
             }
@@ -71,14 +71,6 @@ final class Accesses {
                     .values()
                     .forEach(each -> byField.computeIfAbsent(each, none -> new TreeSet<>())
                             .add(name));
-        }
-    }
-
-    private byte @Nullable [] read(String name) {
-        try {
-            return index.read(name);
-        } catch (RuntimeException | LinkageError unreadable) {
-            return null; // the failure is reported when the class is woven
         }
     }
 

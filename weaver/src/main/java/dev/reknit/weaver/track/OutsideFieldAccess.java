@@ -138,7 +138,7 @@ final class OutsideFieldAccess {
             if (!canBe(type, classFile, scope, plans)) {
                 return false;
             }
-            plans.tryOut(type, classFile, alone(mostBarriers(type, classFile)));
+            plans.tryOut(type, classFile, alone(maxBarriers(type, classFile)));
             return true;
         } catch (RuntimeException | LinkageError cannot) {
             return false;
@@ -160,7 +160,7 @@ final class OutsideFieldAccess {
     }
 
     /** Returns the fields of other classes for which a class would need barriers if all those classes were tracked. */
-    Map<MemberReference, TrackedClass> mostBarriers(ClassModel type, byte[] classFile) {
+    Map<MemberReference, TrackedClass> maxBarriers(ClassModel type, byte[] classFile) {
         FieldChoice all = new FieldChoice(index, false, (owner, field) -> true);
         return others(type, classFile, other -> NestChoice.make(all, other, null, 1));
     }
@@ -233,6 +233,6 @@ final class OutsideFieldAccess {
 
     /** Weaves a class on trial, with a nest and every barrier that it could need. */
     void tryOut(NestMembers.Member member, TrackedNest nest, TrackingDecisions.Plans plans) throws ClassFileException {
-        plans.tryOut(member.type(), member.classFile(), nest.near(mostBarriers(member.type(), member.classFile())));
+        plans.tryOut(member.type(), member.classFile(), nest.near(maxBarriers(member.type(), member.classFile())));
     }
 }

@@ -4,6 +4,7 @@ import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -174,7 +175,7 @@ final class TouchRules {
     Barrier @Nullable [] of(int opcode, String owner, String name, String descriptor) {
         if (!enabled
                 || COMPARING.contains(name)
-                || (startsWithAny(owner, HARMLESS) && !NOT_HARMLESS.contains(name))
+                || (InjectedFields.startsWithAny(owner, HARMLESS) && !NOT_HARMLESS.contains(name))
                 || HARMLESS_CLASSES.contains(owner)) {
             return null;
         }
@@ -183,7 +184,7 @@ final class TouchRules {
         Arrays.fill(barriers, Barrier.NONE);
         if (owner.startsWith("java/") || owner.equals("sun/misc/Unsafe")) {
             ofJdk(opcode, owner, name, arguments, barriers);
-        } else if (startsWithAny(owner, COLLECTION_LIBRARIES)) {
+        } else if (InjectedFields.startsWithAny(owner, COLLECTION_LIBRARIES)) {
             Arrays.fill(barriers, Barrier.WRITING);
             barriers[0] = Barrier.CALLING;
         } else if (!escapes.isLogged(opcode, owner, name, descriptor)) {
@@ -210,7 +211,7 @@ final class TouchRules {
     private static Barrier ofThreads(String owner, String name) {
         boolean isTask = owner.equals("java/lang/Thread")
                 || owner.endsWith("Future")
-                || startsWithAny(owner, TASKS)
+                || InjectedFields.startsWithAny(owner, TASKS)
                 || (owner.startsWith("java/") && owner.endsWith("BlockingQueue"));
         if (!isTask && !owner.endsWith("Executor") && !owner.endsWith("ExecutorService")) {
             return owner.startsWith("java/util/") && name.startsWith("parallel") ? Barrier.PARALLEL : Barrier.NONE;
@@ -257,7 +258,7 @@ final class TouchRules {
 
     /** Returns whether a field's type is a JDK type that writes to an underlying object which it does not expose. */
     boolean isCursor(String descriptor) {
-        return enabled && startsWithAny(descriptor, CURSORS);
+        return enabled && InjectedFields.startsWithAny(descriptor, CURSORS);
     }
 
     private static void ofJdk(int opcode, String owner, String name, Type[] arguments, Barrier[] barriers) {
@@ -271,7 +272,7 @@ final class TouchRules {
                 || owner.endsWith("ThreadLocal")
                 || owner.startsWith("java/lang/ScopedValue")) {
             Arrays.fill(barriers, 1, barriers.length, Barrier.ESCAPING);
-        } else if (opcode == Opcodes.INVOKEINTERFACE && !isContainer && !startsWithAny(owner, PIPES)) {
+        } else if (opcode == Opcodes.INVOKEINTERFACE && !isContainer && !InjectedFields.startsWithAny(owner, PIPES)) {
             Arrays.fill(barriers, Barrier.PASSING);
             barriers[0] = Barrier.CALLING;
         } else {
@@ -282,7 +283,7 @@ final class TouchRules {
                 String argument = arguments[i].getInternalName();
                 if ((i == 0 && fills) || (isMutable(argument) && !argument.equals("java/util/Date"))) {
                     barriers[i + 1] = Barrier.WRITING;
-                } else if (isContainer || startsWithAny(owner, PIPES)) {
+                } else if (isContainer || InjectedFields.startsWithAny(owner, PIPES)) {
                     barriers[i + 1] = ofFunction(owner, argument);
                 }
             }
@@ -368,15 +369,6 @@ final class TouchRules {
 
     /** Whether a type is one of the JDK's mutable ones, other than a collection. */
     static boolean isMutable(String name) {
-        return startsWithAny(name, MUTABLE) || (name.startsWith("java/nio/") && name.endsWith("Buffer"));
-    }
-
-    private static boolean startsWithAny(String name, List<String> prefixes) {
-        for (String each : prefixes) {
-            if (name.startsWith(each)) {
-                return true;
-            }
-        }
-        return false;
+        return InjectedFields.startsWithAny(name, MUTABLE) || (name.startsWith("java/nio/") && name.endsWith("Buffer"));
     }
 }

@@ -155,7 +155,7 @@ public final class TrackingRewriter extends ClassVisitor {
         MethodVisitor next = recorded(
                 name.equals("<clinit>") ? new InitializerApart(written, type.version()) : written, name, descriptor);
         Scan.Found found = scan.find(name, descriptor);
-        MethodVisitor code = looks(
+        MethodVisitor code = dirtyChecks(
                 plain.around(creations(next, isConstructor), next, name, descriptor),
                 isConstructor ? DirtyChecks.Code.CONSTRUCTOR : DirtyChecks.Code.OUTSIDE_OF_SCOPES,
                 found);
@@ -188,7 +188,7 @@ public final class TrackingRewriter extends ClassVisitor {
         return new Creations(new Clones(next, nest, type, index), type.version(), nest.java(), isConstructor);
     }
 
-    private DirtyChecks looks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {
+    private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {
         boolean writes = found != null && found.writesArrays();
         boolean unlogged = code == DirtyChecks.Code.IN_SCOPES ? found != null && found.letsArraysOut() : writes;
         return new DirtyChecks(next, open, code, unlogged, writes);
@@ -286,7 +286,7 @@ public final class TrackingRewriter extends ClassVisitor {
                     null);
             MethodVisitor limited =
                     recorded(collectors.around(new Limits(next), name + descriptor, true), name, descriptor);
-            MethodVisitor code = looks(
+            MethodVisitor code = dirtyChecks(
                     plain.around(creations(limited, false), limited, name, descriptor),
                     DirtyChecks.Code.IN_SCOPES,
                     found);

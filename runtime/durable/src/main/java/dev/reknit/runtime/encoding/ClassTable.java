@@ -39,7 +39,7 @@ public final class ClassTable extends DescriptorTable {
     }
 
     /** Returns whether recovery can instantiate a class that is written for the first time. */
-    boolean mayComeBack(Serializer serializer) {
+    boolean isReadable(Serializer serializer) {
         int[] now = numbers;
         StateTypes readable = types;
         return serializer.id < now.length && now[serializer.id] != 0

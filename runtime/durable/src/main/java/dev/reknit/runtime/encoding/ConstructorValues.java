@@ -283,7 +283,7 @@ public final class ConstructorValues {
         @Override
         public Object make(StateReader from) {
             Name name = new Name(from.takeText(), from.takeText(), from.takeInt());
-            Object value = resolve(name, from.types(), from.constructed());
+            Object value = resolve(name, from.graph().types(), from.graph().constructed());
             if (value == null) {
                 throw new StateReadException(
                         "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field

@@ -481,7 +481,7 @@ public final class ObjectTable extends Numbers {
 
     /** Marks all objects as unsaved, for a full checkpoint. They keep their numbers. */
     public void beginAnew() {
-        histories.beginAnew();
+        histories.setAside();
         classesInLog = 0;
         saved = new NumberSet();
         fingerprints = new Fingerprints();
@@ -564,7 +564,7 @@ public final class ObjectTable extends Numbers {
      * @return whether strong references remain
      */
     public boolean letGo(int most) {
-        return others.letGo(most);
+        return others.weaken(most);
     }
 
     /** Returns whether any object must be compared to detect its changes. */

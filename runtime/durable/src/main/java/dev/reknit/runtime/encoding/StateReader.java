@@ -11,7 +11,6 @@ import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.ChangedFields;
-import dev.reknit.runtime.encoding.types.CopiedComponent;
 import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.ReadContext;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
@@ -20,7 +19,6 @@ import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.internal.Internal;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -144,20 +142,10 @@ public final class StateReader extends ByteInput {
         return changed == null ? new int[0] : changed.addedFinals();
     }
 
+    /** Returns the graph that references are taken from. */
     @Internal
-    public StateTypes types() {
-        return graph.types();
-    }
-
-    /** Returns the named values that the constructor of the durable object has set. */
-    Map<ConstructorValues.Name, Object> constructed() {
-        return graph.constructed();
-    }
-
-    /** Notes that the state being read contains objects that are not in any checkpoint. */
-    @Internal
-    public void outdated() {
-        graph.outdated();
+    public ReadContext graph() {
+        return graph;
     }
 
     /** Returns whether the remaining contents {@linkplain Scan#refersToObjects may depend on other objects}. */
@@ -286,12 +274,6 @@ public final class StateReader extends ByteInput {
         return graph.into(number(), empty);
     }
 
-    /** Returns another durable object. */
-    @Internal
-    public Object owner(Class<?> type, @Nullable String key) {
-        return graph.types().owners().find(type, key);
-    }
-
     /** Preserves the stored fields that the current class no longer has. */
     @Internal
     public void keepUnknown(Object owner) {
@@ -409,12 +391,6 @@ public final class StateReader extends ByteInput {
     @Internal
     public void finishParts() {
         graph.finishPartsOf(slot);
-    }
-
-    /** Registers the components that the constructor of the current record has replaced with copies. */
-    @Internal
-    public void copied(List<CopiedComponent> components) {
-        graph.copied(components);
     }
 
     /** Calls {@link ReadContext#foundEager} for the record under construction. */

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -227,19 +228,7 @@ public final class StateTypes {
     }
 
     private @Nullable Class<?> library(String name) {
-        if (loader == null || name.startsWith("java.")) {
-            return null;
-        }
-        try {
-            Class<?> type = Class.forName(name, false, loader);
-            if (!isAllowedLibrary(type) || Serializers.of(type) instanceof RefusedSerializer) {
-                return null;
-            }
-            DeclaredTypes.from(List.of(type)).forEach(this::add);
-            return type;
-        } catch (ClassNotFoundException | LinkageError gone) {
-            return null;
-        }
+        return name.startsWith("java.") ? null : admitIf(name, this::isAllowedLibrary);
     }
 
     /**
@@ -287,14 +276,18 @@ public final class StateTypes {
      * canonical constructors and class initializers.
      */
     private @Nullable Class<?> data(String name) {
-        if (loader == null || owners == StateOwners.NONE) {
-            return null;
-        }
+        return owners == StateOwners.NONE ? null : admitIf(name, StateTypes::isData);
+    }
+
+    private static boolean isData(Class<?> type) {
+        return !isPlatform(type) && (type.isRecord() || type.isEnum() || Saveable.class.isAssignableFrom(type));
+    }
+
+    /** Loads a class, and admits it with the classes that it declares, if it is allowed and can be saved. */
+    private @Nullable Class<?> admitIf(String name, Predicate<Class<?>> allowed) {
         try {
-            Class<?> type = Class.forName(name, false, loader);
-            if (isPlatform(type)
-                    || !(type.isRecord() || type.isEnum() || Saveable.class.isAssignableFrom(type))
-                    || Serializers.of(type) instanceof RefusedSerializer) {
+            Class<?> type = loader == null ? null : Class.forName(name, false, loader);
+            if (type == null || !allowed.test(type) || Serializers.of(type) instanceof RefusedSerializer) {
                 return null;
             }
             DeclaredTypes.from(List.of(type)).forEach(this::add);

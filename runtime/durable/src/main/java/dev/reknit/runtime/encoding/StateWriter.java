@@ -129,7 +129,7 @@ public class StateWriter extends ByteOutput {
     /** Returns the number of a class. Rejects a class that recovery could not instantiate. */
     @Internal
     public int classOf(Serializer serializer) {
-        if (!classes.mayComeBack(serializer)) {
+        if (!classes.isReadable(serializer)) {
             if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
                 throw refusal(
                         "a " + serializer.type().getTypeName()

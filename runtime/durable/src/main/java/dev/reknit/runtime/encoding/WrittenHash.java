@@ -1,11 +1,11 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.write.FieldSum;
 import dev.reknit.runtime.encoding.write.HashedClass;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.Additions;
 import dev.reknit.runtime.state.Digest;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.WrittenValues;
@@ -350,7 +350,7 @@ public final class WrittenHash implements WrittenValues {
             return SOMETHING + ofComponents(value, type.components, depth - 1);
         }
         if (type.isWoven) {
-            boolean isOwner = type.hasLock && SaveableSerializer.listener(value) instanceof StateOwner;
+            boolean isOwner = type.hasLock && InstanceLock.listenerOf(value) instanceof StateOwner;
             return SOMETHING + (!isOwner && isOwn(value, type) ? fields.ofAll((Saveable) value, depth - STEP) : 0);
         }
         return SOMETHING + (depth == DEPTH ? ofWritten(value) : ofContents(value, depth - 1));

@@ -119,13 +119,13 @@ public record Declaration(
         return new Declaration(object, (flags & ANEW) != 0, name, key, methods, region);
     }
 
-    private static void putText(ByteBuffer to, String text) {
+    static void putText(ByteBuffer to, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         to.putInt(bytes.length);
         to.put(bytes);
     }
 
-    private static String text(ByteBuffer from) {
+    static String text(ByteBuffer from) {
         byte[] bytes = new byte[from.getInt()];
         from.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);

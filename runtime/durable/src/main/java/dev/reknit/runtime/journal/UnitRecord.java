@@ -1,7 +1,6 @@
 package dev.reknit.runtime.journal;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -69,9 +68,9 @@ public record UnitRecord(
         to.putLong(id.getMostSignificantBits());
         to.putLong(id.getLeastSignificantBits());
         to.putLong(millis);
-        putText(to, method);
+        Declaration.putText(to, method);
         to.putInt(stores.size());
-        stores.forEach(each -> putText(to, each));
+        stores.forEach(each -> Declaration.putText(to, each));
         to.putInt(parts.size());
         for (Part each : parts) {
             to.putLong(each.object());
@@ -85,10 +84,10 @@ public record UnitRecord(
         Kind kind = Kind.values()[from.get() - 1];
         UUID id = new UUID(from.getLong(), from.getLong());
         long millis = from.getLong();
-        String method = text(from);
+        String method = Declaration.text(from);
         List<String> stores = new ArrayList<>();
         for (int left = from.getInt(); left > 0; left--) {
-            stores.add(text(from));
+            stores.add(Declaration.text(from));
         }
         List<Part> parts = new ArrayList<>();
         for (int left = from.getInt(); left > 0; left--) {
@@ -99,17 +98,5 @@ public record UnitRecord(
             removed.add(from.getLong());
         }
         return new UnitRecord(kind, id, millis, method, stores, parts, removed);
-    }
-
-    private static void putText(ByteBuffer to, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        to.putInt(bytes.length);
-        to.put(bytes);
-    }
-
-    private static String text(ByteBuffer from) {
-        byte[] bytes = new byte[from.getInt()];
-        from.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
     }
 }

@@ -98,7 +98,7 @@ public final class Budget {
     }
 
     synchronized boolean withdraw(long nowNanos) {
-        look(nowNanos);
+        advance(nowNanos);
         double calledNow = 0;
         long extra = 0;
         for (int i = 0; i < PARTS; i++) {
@@ -119,7 +119,7 @@ public final class Budget {
 
     /** Advances the window to a time, never backwards, and distributes the calls made meanwhile. */
     @GuardedBy("this")
-    private void look(long nowNanos) {
+    private void advance(long nowNanos) {
         long now = Math.max(lastLook, nowNanos - origin);
         long total = calls.sum();
         double fresh = total - callsSeen;

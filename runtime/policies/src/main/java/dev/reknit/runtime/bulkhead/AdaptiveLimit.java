@@ -26,10 +26,10 @@ final class AdaptiveLimit {
     }
 
     /** Changes the upper bound. */
-    void most(int bound) {
+    void upperBound(int bound) {
         lock.lock();
         try {
-            gradient.most(bound);
+            gradient.upperBound(bound);
             permits.measured(this, gradient.limit());
         } finally {
             lock.unlock();

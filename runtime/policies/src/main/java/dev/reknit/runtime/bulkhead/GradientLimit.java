@@ -123,7 +123,7 @@ final class GradientLimit {
     }
 
     /** Changes the upper bound. */
-    void most(int bound) {
+    void upperBound(int bound) {
         most = bound;
         limit = phase == Phase.WATCHING ? most : Math.min(limit, most);
     }

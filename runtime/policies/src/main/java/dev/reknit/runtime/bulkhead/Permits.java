@@ -146,7 +146,7 @@ public final class Permits implements BulkheadState {
             known = adaptive == null ? new AdaptiveLimit(this, most, clock) : adaptive;
             adaptive = known;
         }
-        known.most(most);
+        known.upperBound(most);
     }
 
     /** Applies a measured limit, unless the adaptive limit that measured it has been replaced. */

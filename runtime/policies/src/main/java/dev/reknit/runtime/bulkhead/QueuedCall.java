@@ -47,10 +47,10 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
             cell = where;
         }
         stopExpiry();
-        scheduler.schedule(0, () -> goOn(where));
+        scheduler.schedule(0, () -> proceed(where));
     }
 
-    private void goOn(int where) {
+    private void proceed(int where) {
         ticket = permits.ticket(where);
         grantedNanos = clock.nanoTime();
         if (!complete(null)) {

@@ -80,7 +80,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
             second = CompletableFuture.failedFuture(thrown);
         }
         if (second == null) {
-            goOnAlone();
+            continueAlone();
             return;
         }
         CompletionStage<?> begun = second;
@@ -97,7 +97,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
      * Continues with the first attempt alone, after the rival could not be started. If the first attempt has already
      * failed and was waiting for the rival, its failure completes the race.
      */
-    private void goOnAlone() {
+    private void continueAlone() {
         Outcome waiting;
         synchronized (this) {
             starting = false;

@@ -37,7 +37,7 @@ public record RateLimitNumbers(
     /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
-        long most = mostPermits();
+        long most = maxPermits();
         if (value < 1 || value > most) {
             String range = most == Integer.MAX_VALUE
                     ? "1 or more"
@@ -108,7 +108,7 @@ public record RateLimitNumbers(
         return minSpacing > 0 && value > 1 && spacing >= (length + value - 1) / value;
     }
 
-    private long mostPermits() {
+    private long maxPermits() {
         return switch (type) {
             case FIXED -> Integer.MAX_VALUE;
             case ROLLING -> MAX_ROLLING;

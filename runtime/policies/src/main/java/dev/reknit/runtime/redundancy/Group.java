@@ -242,7 +242,7 @@ final class Group implements InvocationHandler {
             if (replace(before, made, members)) {
                 judge.ejections().invalidate();
                 judge.numbers().watch(this, made, before);
-                plan.warnings().look(made, before, Environment.current());
+                plan.warnings().check(made, before, Environment.current());
                 prober.joined(plan, made, before);
                 return made;
             }

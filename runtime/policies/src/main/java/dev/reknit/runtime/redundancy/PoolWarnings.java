@@ -30,13 +30,13 @@ final class PoolWarnings {
     }
 
     /** Checks a group whose instances have changed. */
-    void look(Roster now, @Nullable Roster before, Environment environment) {
+    void check(Roster now, @Nullable Roster before, Environment environment) {
 
         Arrays.stream(now.instances())
                 .map(Object::getClass)
                 .distinct()
                 .filter(each -> reported.add(each.getName()))
-                .forEach(each -> look(each, environment));
+                .forEach(each -> check(each, environment));
         SuccessRates.Settings outliers = plan.outliers();
         if (outliers != null && now.size() <= outliers.factor() * outliers.factor() + 1) {
             report("Redundant", RuntimeCode.POOL_TOO_SMALL_FOR_OUTLIERS.with(outliers.factor()), environment);
@@ -48,7 +48,7 @@ final class PoolWarnings {
         }
     }
 
-    private void look(Class<?> type, Environment environment) {
+    private void check(Class<?> type, Environment environment) {
         if (Stateful.class.isAssignableFrom(type) && plan.strategy() != Strategy.VOTE) {
             report("Redundant", RuntimeCode.POOL_STATE_NOT_TRANSFERRED.with(type.getName()), environment);
         }

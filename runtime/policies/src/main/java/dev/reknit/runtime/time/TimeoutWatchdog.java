@@ -171,7 +171,7 @@ final class TimeoutWatchdog implements Watch {
 
     private void run() {
         while (true) {
-            long next = look();
+            long next = interruptDue();
             if (next != AWAKE) {
                 park(next);
             }
@@ -184,7 +184,7 @@ final class TimeoutWatchdog implements Watch {
      * @return the next deadline; {@link #AWAKE} if an earlier one has appeared meanwhile, so that another scan is
      *     needed
      */
-    long look() {
+    long interruptDue() {
         wakeUp = AWAKE;
         long next = fireDue();
         wakeUp = next;

@@ -107,7 +107,7 @@ class GradientLimitTest {
         Simulation system = new Simulation(10, 100, 5_000_000, 20);
         system.run(20 * SECOND, Integer.MAX_VALUE);
         assertThat(system.gradient.limit()).isEqualTo(20);
-        system.gradient.most(7);
+        system.gradient.upperBound(7);
         assertThat(system.gradient.limit()).isEqualTo(7);
         system.run(5 * SECOND, Integer.MAX_VALUE);
         assertThat(system.gradient.limit()).isEqualTo(7);

@@ -57,7 +57,7 @@ public final class Additions {
 
     private Additions(Saved<?, ?> copy) {
         before = new Contents(copy);
-        now = new Contents(copy.anew());
+        now = new Contents(copy.copyAgain());
     }
 
     /** Returns whether an object is an ordinary JDK collection: not thread-safe, and not replaced by a tracked one. */
@@ -66,11 +66,11 @@ public final class Additions {
     }
 
     /** Reports the additions to an object since it was copied, if it is a plain collection. */
-    static void tell(Saved<?, ?> copy, WrittenValues to) {
+    static void report(Saved<?, ?> copy, WrittenValues to) {
         if (isPlainCollection(copy.object()) && (copy.asksOthers() || !copy.holds())) {
             Additions additions = new Additions(copy);
             additions.match();
-            additions.tell(to, copy.object() instanceof Map);
+            additions.report(to, copy.object() instanceof Map);
         }
     }
 
@@ -117,7 +117,7 @@ public final class Additions {
         gone.computeIfAbsent(before.keys[old], any -> new ArrayList<>(1)).add(before.value(old));
     }
 
-    private void tell(WrittenValues to, boolean isMap) {
+    private void report(WrittenValues to, boolean isMap) {
         for (int at : come) {
             Object key = now.keys[at];
             List<@Nullable Object> had = gone.get(key);

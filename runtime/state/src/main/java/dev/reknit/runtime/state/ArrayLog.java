@@ -140,14 +140,14 @@ public final class ArrayLog {
     /** Saves all elements. */
     static void whole(Object array, UndoLog log) {
         log.begin(2, 0);
-        log.put(copy(array));
+        log.put(copyOf(array));
         log.put(array);
         log.end(WHOLE);
         log.arrays().copied(array);
     }
 
     /** Reports the current value of an element. */
-    static void tell(Object array, int index, WrittenValues to) {
+    static void report(Object array, int index, WrittenValues to) {
         if (to.follows(array)) {
             element(array, index, to);
         } else {
@@ -156,7 +156,7 @@ public final class ArrayLog {
     }
 
     /** Reports the elements that differ from a copy. */
-    static void tell(Object array, Object before, WrittenValues to) {
+    static void report(Object array, Object before, WrittenValues to) {
         int length = Array.getLength(array);
         if (length > MAX_COMPARED || !to.follows(array)) {
             to.passedOver();
@@ -179,7 +179,7 @@ public final class ArrayLog {
         }
     }
 
-    private static Object copy(Object array) {
+    static Object copyOf(Object array) {
         if (array instanceof Object[] references) {
             return references.clone();
         }

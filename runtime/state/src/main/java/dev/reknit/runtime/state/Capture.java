@@ -58,8 +58,7 @@ final class Capture implements Codec.References {
 
     /** Adds the receiver as a root. Its fields are copied even if its type is normally shared, such as an enum. */
     void root(Object self) {
-        InstanceLock lock = self instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        durable = lock != null && lock.listener() != null;
+        durable = InstanceLock.isDurable(self);
         take(self, self.getClass(), layouts.inside(self.getClass()));
     }
 
@@ -93,9 +92,9 @@ final class Capture implements Codec.References {
     }
 
     /** Reports the largest copied collection, if it is large. */
-    void tell(Site site) {
+    void report(Site site) {
         if (largest != null) {
-            LargeCopies.tell(site, largest, largestSize);
+            LargeCopies.report(site, largest, largestSize);
         }
     }
 

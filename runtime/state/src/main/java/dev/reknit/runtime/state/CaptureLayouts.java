@@ -1,12 +1,8 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.Ephemeral;
-import dev.reknit.Redundant;
-import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.OpenPackages;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -88,7 +84,7 @@ final class CaptureLayouts {
             TrackedFields logged = TrackedFields.of(each);
             boolean unseen = extended;
             List<Field> fields = Arrays.stream(each.getDeclaredFields())
-                    .filter(field -> isState(field) && !logged.logs(field, unseen))
+                    .filter(field -> FollowedFields.isState(field) && !logged.logs(field, unseen))
                     .toList();
             extended |= !logged.woven();
             List<Field> transients = Arrays.stream(each.getDeclaredFields())
@@ -113,14 +109,6 @@ final class CaptureLayouts {
             parts.addAll(base.parts());
         }
         return new CaptureLayout(List.copyOf(parts), null);
-    }
-
-    static boolean isState(Field field) {
-        return !Modifier.isStatic(field.getModifiers())
-                && !Modifier.isTransient(field.getModifiers())
-                && !field.isAnnotationPresent(Ephemeral.class)
-                && !field.isAnnotationPresent(Redundant.class)
-                && !field.getName().startsWith(GuardedMethod.BODY_PREFIX);
     }
 
     private MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {

@@ -45,9 +45,7 @@ final class Closures {
 
     private static boolean captures(Class<?> type) {
         for (Field each : type.getDeclaredFields()) {
-            if (!Modifier.isStatic(each.getModifiers())
-                    && !each.getType().isPrimitive()
-                    && !PartLayout.isValue(each.getType())) {
+            if (!Modifier.isStatic(each.getModifiers()) && FollowedFields.mayLeadToPart(each)) {
                 return true;
             }
         }

@@ -95,8 +95,7 @@ public final class CopyRules {
                     return CapturableTypes.holdsNothing(each.getName());
                 }
                 for (Field field : each.getDeclaredFields()) {
-                    if ((CaptureLayouts.isState(field) || Libraries.isTransientState(field, type))
-                            && !isValue(field, above)) {
+                    if (FollowedFields.isStateOf(type, field) && !isValue(field, above)) {
                         return false;
                     }
                 }

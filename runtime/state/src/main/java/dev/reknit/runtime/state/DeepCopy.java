@@ -213,7 +213,7 @@ final class DeepCopy {
                 value(node, JdkContents.of(object));
                 node.form = node.value == null ? Form.OPAQUE : Form.VALUE;
             }
-        } else if (object != root && isDurable(object)) {
+        } else if (object != root && InstanceLock.isDurable(object)) {
             node.form = Form.DURABLE;
             durables.add(object);
         } else if (object != root && (type.isHidden() || TypeRules.find(type) != null || Host.isComponent(object))) {
@@ -221,11 +221,6 @@ final class DeepCopy {
         } else {
             readObject(node, object, GeneratedClasses.bean(type));
         }
-    }
-
-    private static boolean isDurable(Object object) {
-        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        return lock != null && lock.listener() != null;
     }
 
     private void readArray(Node node, Object array) {

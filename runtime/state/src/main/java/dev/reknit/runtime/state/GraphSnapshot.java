@@ -101,10 +101,10 @@ final class GraphSnapshot extends Several {
                 to.changed(each.object());
             }
             each.reportReplaced(to);
-            Additions.tell(each, to);
+            Additions.report(each, to);
         }
         for (Saved<?, ?> each : asking) {
-            Additions.tell(each, to);
+            Additions.report(each, to);
         }
     }
 
@@ -135,7 +135,7 @@ final class GraphSnapshot extends Several {
         for (int i = 0; i < others.size(); i++) {
             Object object = others.get(i).object();
             if (object instanceof Tracked || object.getClass().isArray()) {
-                others.set(i, others.get(i).anew());
+                others.set(i, others.get(i).copyAgain());
                 any = true;
             }
         }

@@ -134,12 +134,12 @@ public abstract class HeldLocks {
     final void enter(@Nullable Object self, @Nullable Object @Nullable [] arguments, Site site) {
         admit(site);
         List<Object> objects = new ArrayList<>(4);
-        if (self != null && (isDurable(self) || HAS_STATE.get(self.getClass()))) {
+        if (self != null && (InstanceLock.isDurable(self) || HAS_STATE.get(self.getClass()))) {
             objects.add(self);
         }
         if (arguments != null) {
             for (Object each : arguments) {
-                if (each instanceof Tracked && (isDurable(each) || isPlainState(each))) {
+                if (each instanceof Tracked && (InstanceLock.isDurable(each) || isPlainState(each))) {
                     objects.add(each);
                 }
             }
@@ -223,11 +223,6 @@ public abstract class HeldLocks {
      */
     private static boolean isPlainState(Object object) {
         return HAS_STATE.get(object.getClass()) && !CopyRules.isStable(object) && Keeper.of(object) == null;
-    }
-
-    private static boolean isDurable(Object object) {
-        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        return lock != null && lock.listener() != null;
     }
 
     /** Takes over the lock of a nested call that has ended, unless the transaction already holds it. */

@@ -6,6 +6,7 @@ import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
 import java.util.Objects;
@@ -256,6 +257,18 @@ public final class InstanceLock extends ReentrantLock {
             }
             return lock;
         }
+    }
+
+    /** Returns the listener of an object's lock; null if the object is not durable. Creates no lock. */
+    @Internal
+    public static @Nullable CommitListener listenerOf(@Nullable Object object) {
+        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
+        return lock == null ? null : lock.changes;
+    }
+
+    @Internal
+    public static boolean isDurable(@Nullable Object object) {
+        return listenerOf(object) != null;
     }
 
     /**

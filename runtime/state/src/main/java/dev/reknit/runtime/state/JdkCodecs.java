@@ -123,7 +123,7 @@ enum JdkCodecs {
                         Object[]::clone, (array, saved) -> System.arraycopy(saved, 0, array, 0, saved.length));
             case PRIMITIVES ->
                 new ValueCodec<Object, Object>(
-                        JdkCodecs::copy,
+                        ArrayLog::copyOf,
                         Objects::deepEquals,
                         (array, saved) -> System.arraycopy(saved, 0, array, 0, Array.getLength(saved)));
             case LIST -> ElementsCodec.list();
@@ -162,13 +162,6 @@ enum JdkCodecs {
             case RANDOM -> JdkValues.random();
             case BUFFER -> JdkValues.buffer();
         };
-    }
-
-    private static Object copy(Object array) {
-        int length = Array.getLength(array);
-        Object copy = Array.newInstance(array.getClass().getComponentType(), length);
-        System.arraycopy(array, 0, copy, 0, length);
-        return copy;
     }
 
     private static @Nullable Object[] keyAndValue(Map.Entry<?, ?> entry) {

@@ -406,7 +406,7 @@ public abstract class Keeper {
         } else if (keeper != null) {
             keeper.told(object);
         } else if (mark < 0 && (mark & NUMBERS) != 0 && wasIssued(bound(object, mark))) {
-            Orphans.tell(object);
+            Orphans.report(object);
         }
     }
 
@@ -441,7 +441,7 @@ public abstract class Keeper {
 
     /**
      * Reports that a rollback has left a hash table in an iteration order that replaying the committed calls would not
-     * produce. If the table belongs to another state, its keeper is {@linkplain #takingBack notified of the change}
+     * produce. If the table belongs to another state, its keeper is {@linkplain #rollingBack notified of the change}
      * anyway.
      */
     public static void reordered(Marked table) {
@@ -543,7 +543,7 @@ public abstract class Keeper {
      *
      * @return the notifications to run after the rollback
      */
-    static List<Runnable> takingBack(UndoLog log, int from) {
+    static List<Runnable> rollingBack(UndoLog log, int from) {
         if (ALL.isEmpty() || log.mark() == from) {
             return List.of();
         }
@@ -554,7 +554,7 @@ public abstract class Keeper {
                 @Override
                 public void changed(Object object) {
                     if (isForeign(object, log)) {
-                        told.add(() -> tell((Marked) object));
+                        told.add(() -> report((Marked) object));
                         keepers.add(of(object));
                     }
                 }
@@ -562,7 +562,7 @@ public abstract class Keeper {
                 @Override
                 public void changed(Object collection, @Nullable Object key) {
                     if (isForeign(collection, log)) {
-                        told.add(() -> tell((Marked) collection, key));
+                        told.add(() -> report((Marked) collection, key));
                         keepers.add(of(collection));
                     }
                 }
@@ -602,13 +602,13 @@ public abstract class Keeper {
         return keeper != null && !log.isIn(keeper);
     }
 
-    private static void tell(Marked object) {
+    private static void report(Marked object) {
         if (object.reknit$mark() < 0) {
             written(object);
         }
     }
 
-    private static void tell(Marked collection, @Nullable Object key) {
+    private static void report(Marked collection, @Nullable Object key) {
         if (collection.reknit$mark() < 0) {
             written(collection, key);
         }

@@ -75,7 +75,7 @@ final class KeptParts {
         UNWOVEN;
 
         static Kind of(Class<?> type) {
-            if (Enum.class.isAssignableFrom(type) || PartLayout.isValue(type)) {
+            if (Enum.class.isAssignableFrom(type) || FollowedFields.isValue(type)) {
                 return VALUE;
             }
             if (Marked.class.isAssignableFrom(type)) {
@@ -92,7 +92,9 @@ final class KeptParts {
             try {
                 for (Class<?> each = type; each != null && isSearched(each); each = each.getSuperclass()) {
                     for (Field field : each.getDeclaredFields()) {
-                        if (mayLeadToPart(field) && field.trySetAccessible()) {
+                        if (FollowedFields.mayLeadToPart(field)
+                                && !field.getName().startsWith("reknit$")
+                                && field.trySetAccessible()) {
                             (Modifier.isStatic(field.getModifiers()) ? found.ofClass : found.ofInstances).add(field);
                         }
                     }
@@ -108,12 +110,6 @@ final class KeptParts {
                     && !TrackedCollection.class.isAssignableFrom(type)
                     && !ClassLoader.class.isAssignableFrom(type)
                     && !type.getName().endsWith("Logger");
-        }
-
-        private static boolean mayLeadToPart(Field field) {
-            return !field.getType().isPrimitive()
-                    && !PartLayout.isValue(field.getType())
-                    && !field.getName().startsWith("reknit$");
         }
     }
 
@@ -163,8 +159,7 @@ final class KeptParts {
     }
 
     private static boolean isEntered(Object woven, boolean isPart) {
-        InstanceLock lock = woven instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        return (lock == null || lock.listener() == null) && (isPart || Keeper.of(woven) == null);
+        return !InstanceLock.isDurable(woven) && (isPart || Keeper.of(woven) == null);
     }
 
     private void follow(Object object) {

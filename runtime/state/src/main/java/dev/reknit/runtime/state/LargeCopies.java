@@ -32,7 +32,7 @@ final class LargeCopies {
     }
 
     /** Publishes the warning, unless one was already published for this method and path. */
-    static void tell(Site site, ObjectPath part, int elements) {
+    static void report(Site site, ObjectPath part, int elements) {
         Environment environment = Environment.current();
         if (environment.wants(Event.StateCopied.class)
                 && REPORTED.size() < MAX_REPORTS

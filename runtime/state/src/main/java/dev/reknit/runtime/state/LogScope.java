@@ -4,9 +4,6 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -15,18 +12,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scope that can roll back the entries added to its thread's {@link UndoLog} since it opened. Objects that cannot log
- * their changes are copied into the log: when the scope opens, if the receiver refers to them directly, or else on
- * first access. A thread has one instance per nesting depth, and reuses it.
+ * A scope that can roll back the entries added to its thread's {@link UndoLog} since it opened. A thread has one
+ * instance per nesting depth, and reuses it.
  */
-final class LogScope extends Scope {
+final class LogScope extends CopyingScope {
     /** Redundant entries are dropped if that takes a scan of at most this many references per dropped reference. */
     private static final int WORTH = 4;
 
-    private final UndoLog log;
-    private final int depth;
-
-    private @Nullable CheckpointPlan plan;
     private @Nullable Object self;
     private @Nullable InstanceLock lock;
     private int heldBefore;
@@ -37,9 +29,6 @@ final class LogScope extends Scope {
 
     /** The number of references in nested scopes' entries that this scope's own entries make redundant. */
     private int savedAgain;
-
-    /** Set while the scope makes the copies that precede the call. */
-    private boolean opening;
 
     /** Whether the scope was rolled back. Entries added since then belong to the enclosing scope. */
     private boolean undone;
@@ -52,11 +41,6 @@ final class LogScope extends Scope {
 
     private final Compensations compensations = new Compensations();
 
-    private @Nullable Set<Object> copied;
-
-    /** Remembers the parameters that were already searched, since a lambda gets the same ones repeatedly. */
-    private @Nullable Wrappers wrappers;
-
     /** The copies of objects that this scope has passed to code without barriers; null until there is one. */
     private @Nullable ScopeTouches touches;
 
@@ -67,8 +51,7 @@ final class LogScope extends Scope {
     private @Nullable AssertionError unverified;
 
     LogScope(UndoLog log, int depth) {
-        this.log = log;
-        this.depth = depth;
+        super(log, depth);
     }
 
     /**
@@ -152,7 +135,7 @@ final class LogScope extends Scope {
                 expect(plan, self, arguments);
             }
             opening = true;
-            look(plan, self, arguments);
+            copyRoots(plan, self, arguments);
             opening = false;
             if (lock == null && arguments != null) {
                 copyLocked(self, arguments);
@@ -185,51 +168,6 @@ final class LogScope extends Scope {
         }
     }
 
-    /**
-     * Copies the untracked state in the arguments of an atomic call. The call has locked its woven arguments, and
-     * thereby the parts of the durable arguments, so all this state can be rolled back.
-     */
-    private void copyLocked(@Nullable Object self, @Nullable Object[] arguments) {
-        copyPartsOf(self, arguments);
-        for (Object each : arguments) {
-            if (each instanceof Tracked && CopyRules.isCopied(each)) {
-                copy(each);
-            }
-            copyPartsOf(each, arguments);
-        }
-    }
-
-    private void copyPartsOf(@Nullable Object object, @Nullable Object[] arguments) {
-        InstanceLock held = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        CommitListener owner = held == null ? null : held.listener();
-        if (owner != null && owner.restoresArguments()) {
-            for (Object each : arguments) {
-                if (each != null && Wrappers.isWorthALook(each)) {
-                    new Wrappers().offer(each, part -> copyIfPart(owner, part));
-                }
-            }
-        }
-    }
-
-    /** Copies a parameter, or an object that it {@linkplain Wrappers wraps}, if that is a part of the durable state. */
-    void copyParts(Object parameter) {
-        CommitListener owner = listener();
-        if (owner != null && owner.restoresArguments() && Wrappers.isWorthALook(parameter)) {
-            if (wrappers == null) {
-                wrappers = new Wrappers();
-            }
-            wrappers.offer(parameter, part -> copyIfPart(owner, part));
-        }
-    }
-
-    private boolean copyIfPart(CommitListener owner, Object object) {
-        boolean isPart = owner.mayHave(object);
-        if (isPart) {
-            copy(object);
-        }
-        return isPart;
-    }
-
     /** Resets this instance for a new call. Called by the log. */
     void begin(
             CheckpointPlan plan,
@@ -250,58 +188,6 @@ final class LogScope extends Scope {
         arraysBefore = log.arrays().saved();
         savedAgain = 0;
         copied = null;
-    }
-
-    private void look(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        if (self instanceof Tracked tracked) {
-            tracked.reknit$reach(log);
-        }
-        if (self != null && CopyRules.isCopied(self)) {
-            Capture capture = capture(plan);
-            capture.root(self);
-            finish(capture);
-        }
-        for (int i = 0; arguments != null && i < arguments.length; i++) {
-            Object argument = arguments[i];
-            if (argument != null && (plan.arguments() ? CopyRules.isCopied(argument) : isCopiedAround(argument))) {
-                Capture capture = capture(plan);
-                capture.root(argument, plan.parameter(i));
-                finish(capture);
-            }
-        }
-    }
-
-    /** Copies an accessed object and its contents, except for the iterators that a running call is using. */
-    void copy(Object object) {
-        Set<Object> known = copied;
-        if (known != null && known.contains(object)) {
-            log.interim().metAgain(object);
-        } else if (opening ? !Libraries.isCopiedOnUse(object, listener()) : !(object instanceof Iterator)) {
-            Capture capture = capture(Objects.requireNonNull(plan));
-            capture.root(object);
-            finish(capture);
-        }
-    }
-
-    /** Returns whether the enclosing scope has already copied every object in a snapshot. */
-    boolean hasOuter(GraphSnapshot snapshot) {
-        Set<Object> outer = log.scope(depth - 1).copied;
-        return outer != null && snapshot.isWithin(outer);
-    }
-
-    /** Returns whether an enclosing scope has copied an object. */
-    boolean isCopiedAround(Object object) {
-        for (int i = 0; i < depth; i++) {
-            Set<Object> held = log.scope(i).copied;
-            if (held != null && held.contains(object)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    boolean hasCopied(Object object) {
-        return copied != null && copied.contains(object);
     }
 
     ScopeTouches touches() {
@@ -372,29 +258,6 @@ final class LogScope extends Scope {
                 UndoLog.resume(paused);
             }
         }
-    }
-
-    private Capture capture(CheckpointPlan plan) {
-        Set<Object> known = copied;
-        if (known == null) {
-            known = Collections.newSetFromMap(new IdentityHashMap<>(4));
-            copied = known;
-        }
-        return new Capture(plan.layouts(), known, opening && depth == 0);
-    }
-
-    private void finish(Capture capture) {
-        GraphSnapshot snapshot = log.read(capture);
-        capture.tell(Objects.requireNonNull(plan).site());
-        if (!snapshot.isEmpty()) {
-            put(snapshot);
-        }
-    }
-
-    private void put(GraphSnapshot snapshot) {
-        log.begin(1, 0);
-        log.put(snapshot);
-        log.end(SnapshotUndo.SNAPSHOT);
     }
 
     @Override
@@ -609,12 +472,12 @@ final class LogScope extends Scope {
         copied = null;
         List<GraphSnapshot> taken = new ArrayList<>(0);
         List<Runnable> compensating = compensations.prepare(log, referencesBefore, touched);
-        List<Runnable> told = Keeper.takingBack(log, referencesBefore);
+        List<Runnable> reports = Keeper.rollingBack(log, referencesBefore);
         int restored;
         try {
             restored = log.undoTo(referencesBefore, damages, taken, touched);
         } finally {
-            told.forEach(Runnable::run);
+            reports.forEach(Runnable::run);
         }
         undone = true;
         if (touches != null && depth > 0) {
@@ -634,24 +497,6 @@ final class LogScope extends Scope {
         }
         compensating.forEach(Runnable::run);
         return restored;
-    }
-
-    /**
-     * Passes the restored snapshots to the enclosing scope. They match their objects again, and the enclosing call may
-     * have obtained references to those objects meanwhile. Snapshots of tracked collections are excluded: a collection
-     * may have logged single changes before it was copied, so its snapshot is out of date. The collection requests a
-     * new copy before its next change.
-     */
-    private void keep(List<GraphSnapshot> taken, Set<Object> known) {
-        LogScope outer = log.scope(depth - 1);
-        for (int i = taken.size() - 1; i >= 0; i--) {
-            GraphSnapshot each = taken.get(i).withoutLogged();
-            if (!each.isEmpty() && (outer.copied == null || !each.isWithin(outer.copied))) {
-                put(each);
-            }
-        }
-        known.removeIf(TrackedCollection.class::isInstance);
-        outer.take(known);
     }
 
     private void end() {
@@ -738,17 +583,6 @@ final class LogScope extends Scope {
         return false;
     }
 
-    /** Merges the smaller set into the larger, so that a deep recursion does not copy the set at each level. */
-    private void take(Set<Object> known) {
-        Set<Object> own = copied;
-        if (own == null || own.size() < known.size()) {
-            copied = known;
-        }
-        if (own != null) {
-            Objects.requireNonNull(copied).addAll(copied == own ? known : own);
-        }
-    }
-
     /** Returns the plan of the call, or null while the scope is closed. */
     @Nullable
     CheckpointPlan plan() {
@@ -759,6 +593,7 @@ final class LogScope extends Scope {
         return lock != null && lock.keeper() == keeper;
     }
 
+    @Override
     @Nullable
     CommitListener listener() {
         return lock == null ? null : lock.listener();

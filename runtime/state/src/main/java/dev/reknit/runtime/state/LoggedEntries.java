@@ -90,9 +90,9 @@ final class LoggedEntries {
         if (how == FieldsUndo.FIELDS) {
             to.fields(Objects.requireNonNull(references[end - 1]), references, first, end - 1);
         } else if (how == ArrayLog.ELEMENT) {
-            ArrayLog.tell(Objects.requireNonNull(references[end - 1]), (int) log.numbers[endOfNumbers - 1], to);
+            ArrayLog.report(Objects.requireNonNull(references[end - 1]), (int) log.numbers[endOfNumbers - 1], to);
         } else if (how == ArrayLog.WHOLE) {
-            ArrayLog.tell(Objects.requireNonNull(references[end - 1]), Objects.requireNonNull(references[first]), to);
+            ArrayLog.report(Objects.requireNonNull(references[end - 1]), Objects.requireNonNull(references[first]), to);
         } else if (to.isWhole() && how.isAboutState && !reportsPlace(how, first, end)) {
             to.passedOver();
         }
@@ -130,7 +130,7 @@ final class LoggedEntries {
             if (how == ArrayLog.ELEMENT) {
                 to.changedElement(Objects.requireNonNull(references[end - 2]), (int) numbers[endOfNumbers - 2]);
             } else if (how.isAboutState) {
-                tell(how, first, end - 1, to);
+                report(how, first, end - 1, to);
             }
             end = first;
             endOfNumbers = (int) start;
@@ -173,7 +173,7 @@ final class LoggedEntries {
         return holders;
     }
 
-    private void tell(Undo how, int first, int end, ChangedObjects to) {
+    private void report(Undo how, int first, int end, ChangedObjects to) {
         @Nullable Object[] references = log.references;
         Object changed =
                 how.changed(first == end ? null : references[first], first == end ? null : references[end - 1]);

@@ -17,7 +17,7 @@ final class Orphans {
 
     private Orphans() {}
 
-    static void tell(Marked part) {
+    static void report(Marked part) {
         Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
         if (!REFILLING.get() && REPORTED.size() < MAX_REPORTS && REPORTED.add(type.getName())) {
             Environment.current().publish(StoreCode.CHANGE_AFTER_COLLECTION.at(type.getName()));

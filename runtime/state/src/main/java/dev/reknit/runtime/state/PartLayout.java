@@ -120,9 +120,9 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         for (; !TypeRules.isJdk(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if ((CaptureLayouts.isState(field) || Libraries.isTransientState(field, type))
+                if (FollowedFields.isStateOf(type, field)
                         && (!onlyArrays || field.getType().isArray())
-                        && !(fixed && isValue(field.getType()))
+                        && !(fixed && FollowedFields.isValue(field.getType()))
                         && field.trySetAccessible()) {
                     fields.add(field);
                 }
@@ -137,9 +137,5 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         }
         Role mutable = Marked.class.isAssignableFrom(type) ? Role.WOVEN : Role.UNWOVEN;
         return codecs.isEmpty() ? IGNORED : new PartLayout(fixed ? Role.HOLDER : mutable, List.copyOf(codecs));
-    }
-
-    static boolean isValue(Class<?> type) {
-        return type.isEnum() || CapturableTypes.verdict(type.getName()).kind() == CapturableTypes.Kind.SHARED;
     }
 }

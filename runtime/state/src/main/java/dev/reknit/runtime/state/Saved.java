@@ -19,7 +19,7 @@ final class Saved<T, S> {
     }
 
     /** Returns a new copy of the object's current contents, or this copy if they cannot be read. */
-    Saved<T, S> anew() {
+    Saved<T, S> copyAgain() {
         try {
             return new Saved<>(codec, object, codec.read(object), place);
         } catch (Throwable unreadable) {

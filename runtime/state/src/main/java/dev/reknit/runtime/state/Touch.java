@@ -128,7 +128,7 @@ final class Touch {
     /** Returns a new copy of the object's current contents. */
     List<Saved<?, ?>> now() {
         List<Saved<?, ?>> now = new ArrayList<>(before);
-        now.replaceAll(Saved::anew);
+        now.replaceAll(Saved::copyAgain);
         return now;
     }
 

@@ -722,7 +722,7 @@ public final class UndoLog extends EntryStack {
     /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */
     public static void reach(@Nullable Object object, UndoLog log) {
         if (object != null && object.getClass() != log.notCopied) {
-            log.look(object);
+            log.examine(object);
         }
     }
 
@@ -741,7 +741,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    private void look(Object object) {
+    private void examine(Object object) {
         if (!CopyRules.isCopied(object)) {
             notCopied = object.getClass();
         } else if (SynchronizedViews.unwrap(object) == object || mayBeReplayed()) {

@@ -43,7 +43,7 @@ final class Wrappers {
     private int left;
 
     /** Returns whether an object is untracked, or may contain an untracked object. */
-    static boolean isWorthALook(@Nullable Object object) {
+    static boolean mayHoldUntracked(@Nullable Object object) {
         return object != null
                 && (CopyRules.isCopied(object) || object.getClass().isHidden());
     }
@@ -102,7 +102,7 @@ final class Wrappers {
     }
 
     private void add(@Nullable Object object) {
-        if (left-- > 0 && object != null && isWorthALook(object) && seen.add(object)) {
+        if (left-- > 0 && object != null && mayHoldUntracked(object) && seen.add(object)) {
             ahead.add(object);
         }
     }

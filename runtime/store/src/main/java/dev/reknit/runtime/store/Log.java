@@ -300,7 +300,7 @@ public final class Log implements AutoCloseable {
                 return;
             }
             bounds.shrinkTo(kept);
-            makeDeletionsSafe();
+            makeDeletionsDurable();
             for (long first : firsts.headSet(kept)) {
                 access.deleteSegment(first);
                 firsts.remove(first);
@@ -326,7 +326,7 @@ public final class Log implements AutoCloseable {
         }
         await(position);
         try {
-            makeDeletionsSafe();
+            makeDeletionsDurable();
             long last = firsts.last();
             for (long first : firsts.headSet(last)) {
                 eraseIn(first, Objects.requireNonNull(firsts.higher(first)), eraser);
@@ -354,7 +354,7 @@ public final class Log implements AutoCloseable {
      * bounds, without the segments that they need.
      */
     @GuardedBy("this")
-    private void makeDeletionsSafe() throws IOException {
+    private void makeDeletionsDurable() throws IOException {
         folder.sync();
     }
 

@@ -168,7 +168,7 @@ final class LogWriter implements Runnable {
 
     private void acknowledge() {
         pending.written(forceNanos);
-        waiters.safeUpTo(written);
+        waiters.durableUpTo(written);
     }
 
     private void prepareNext() {

@@ -80,7 +80,7 @@ final class ReadAheadBuffer {
         // Always wait for the prefetch, so that only one thread reads at a time.
         int read = taken == null ? 0 : IoThread.await(taken.reading);
         if (taken != null && offset >= first && loaded - offset <= OVERLAP && offset + length <= loaded + read) {
-            goOn(taken.into, read, offset);
+            takePrefetched(taken.into, read, offset);
         } else {
             refill(offset, length);
         }
@@ -90,7 +90,7 @@ final class ReadAheadBuffer {
     }
 
     /** Switches to the prefetched block. */
-    private void goOn(ByteBuffer next, int read, long offset) {
+    private void takePrefetched(ByteBuffer next, int read, long offset) {
         int before = (int) Math.max(0, loaded - offset);
         int border = (int) (loaded - start);
         next.limit(OVERLAP + read)

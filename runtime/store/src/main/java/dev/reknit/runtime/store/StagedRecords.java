@@ -60,7 +60,7 @@ final class StagedRecords {
             ifFirst.run();
             int left = (int) (segment.end() - tail.offset() - tail.bytes().length);
             bytes = Arrays.copyOfRange(bytes, bytes.length - left, bytes.length);
-            waiters.safeUpTo(tail.position());
+            waiters.durableUpTo(tail.position());
         }
     }
 

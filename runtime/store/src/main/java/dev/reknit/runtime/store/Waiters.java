@@ -84,7 +84,7 @@ final class Waiters {
     }
 
     /** Advances the durable position, and wakes the waiters up to it. */
-    void safeUpTo(long sequence) {
+    void durableUpTo(long sequence) {
         safe = sequence;
         wake();
     }

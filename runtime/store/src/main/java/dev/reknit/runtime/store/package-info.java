@@ -4,6 +4,40 @@
  * commit, {@link dev.reknit.runtime.store.Log}, and snapshots; {@link dev.reknit.runtime.store.Folder} abstracts the
  * file system, {@link dev.reknit.runtime.store.Frame} and {@link dev.reknit.runtime.store.FileHeader} define the format
  * ({@code docs/format.md}), and {@link dev.reknit.runtime.store.LogRecovery} runs on opening.
+ *
+ * <p>The package is flat, because many of its classes are released and keep their names. Its files by subject:
+ *
+ * <ul>
+ *   <li>The store interface: {@code Store}, {@code RecordReader}, {@code RecordWriter}, {@code RecordEraser},
+ *       {@code Snapshot}, {@code SnapshotWriter}, {@code SnapshotOutput}, {@code DirectAccess}, {@code LogTail},
+ *       {@code ForwardingStore}.
+ *   <li>Opening and configuring: {@code Stores}, {@code NamedStore}, {@code StoreProvider}, {@code StoreDecorator},
+ *       {@code StoreSettings}, {@code UnusedSettings}, {@code OnFailure}, {@code FolderLocator}.
+ *   <li>Kinds of store: {@code FolderStore}, {@code FolderStoreProvider}, {@code FolderStoreSettings},
+ *       {@code FolderAccess}, {@code StoreView}, {@code InlineStore}, {@code GrowingSegments}, {@code SharedStore},
+ *       {@code ReplicatedStore}, {@code ClusterMXBean}, {@code MemberStatus}, {@code MemberContents}.
+ *   <li>Folders and files: {@code Folder}, {@code DataFile}, {@code DiskFolder}, {@code DiskFile}, {@code SeekingFile},
+ *       {@code FolderLock}, {@code FolderHolder}, {@code FolderSync}, {@code FileOwners}, {@code RemoteFolder},
+ *       {@code ResumingFolder}, {@code ReadFolder}, {@code ReadFile}, {@code ReadOnlyFolder}, {@code FilePrefix},
+ *       {@code PinnedFolder}, {@code SharedFiles}, {@code IoThread}.
+ *   <li>The file format: {@code FileHeader}, {@code Frame}, {@code Frames}, {@code Contents}, {@code Checksummed},
+ *       {@code Packer}, {@code Zstandard}, {@code ReadAheadBuffer}, {@code RecordCursor}, {@code StoreLayout}.
+ *   <li>Writing the journal: {@code Log}, {@code LogSettings}, {@code LogWriter}, {@code GroupCommitQueue},
+ *       {@code Batch}, {@code Waiters}, {@code StagedRecords}, {@code Segment}, {@code Segments},
+ *       {@code SegmentErasure}, {@code JournalBounds}, {@code FencingTokens}.
+ *   <li>Reading the journal: {@code LogRecovery}, {@code LogReading}, {@code Reading}, {@code LogCursor},
+ *       {@code SegmentScan}, {@code SegmentOffsets}.
+ *   <li>Snapshots: {@code Snapshots}, {@code SnapshotFile}, {@code SnapshotBlocks}, {@code SnapshotForm},
+ *       {@code SpareBuffers}.
+ *   <li>Encryption: {@code StoreEncryption}, {@code FileCipher}, {@code KeyProvider}, {@code KeyRing},
+ *       {@code KeyChange}.
+ *   <li>Verification and repair: {@code Verification}, {@code Flaw}, {@code Repair}, {@code RepairStep},
+ *       {@code JournalRepair}, {@code SegmentMerge}.
+ *   <li>Copies and backups: {@code StoreCopy}, {@code StoreFiles}, {@code CopyId}, {@code UnfinishedRestore},
+ *       {@code BackupFile}, {@code BackupFileReader}, {@code BackupFileWriter}, {@code PackedRecord}.
+ *   <li>Failures: {@code StoreException}, {@code StoreCorruptException}, {@code StoreFailedException},
+ *       {@code StoreLockedException}, {@code Advice}.
+ * </ul>
  */
 @NullMarked
 package dev.reknit.runtime.store;

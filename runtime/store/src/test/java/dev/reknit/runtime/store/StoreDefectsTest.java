@@ -61,7 +61,8 @@ class StoreDefectsTest {
             new Defect(
                     "a new key's segment follows what is not safe", in("LogRecovery", "resume", "makeSafe", SKIPPED)),
             new Defect(
-                    "a deleted snapshot is back without its log", in("Log", "prune", "makeDeletionsSafe", SKIPPED))));
+                    "a deleted snapshot is back without its log",
+                    in("Log", "prune", "makeDeletionsDurable", SKIPPED))));
 
     static final List<Defect> OF_ENCRYPTION = Sampled.of(List.of(
             new Defect("nonces are not drawn", in("FileCipher", "encrypt", "nextBytes", SKIPPED)),

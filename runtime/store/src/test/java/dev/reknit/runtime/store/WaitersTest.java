@@ -26,7 +26,7 @@ class WaitersTest {
         assertThat(outcome).isNotDone();
 
         if (becomesSafe) {
-            waiters.safeUpTo(1);
+            waiters.durableUpTo(1);
         } else {
             waiters.end();
         }

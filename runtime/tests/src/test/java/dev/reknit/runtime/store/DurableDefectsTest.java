@@ -106,7 +106,7 @@ class DurableDefectsTest {
 
     static final List<Defect> DEFECTS_OF_LIVES = Sampled.of(List.of(
             defect("an erased segment has its name too early", "SegmentErasure", "replace", "force", SKIPPED),
-            defect("checkpoints of what is deleted stay", "Deletion", "goOn", "discard", SKIPPED),
+            defect("checkpoints of what is deleted stay", "Deletion", "resume", "discard", SKIPPED),
             defect("nobody goes on with a deletion", "DurableStore", "load", "tryFinishDeletions", SKIPPED)));
 
     @ParameterizedTest

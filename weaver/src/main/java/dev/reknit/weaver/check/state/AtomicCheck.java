@@ -45,7 +45,7 @@ public final class AtomicCheck implements Check {
             walk.object(subject.type());
         }
         for (StateWalk.Obstacle each : walk.obstacles()) {
-            each.tell(subject, problems);
+            each.report(subject, problems);
         }
         FileChanges.check(subject, problems);
         warnOfOutside(subject, problems);

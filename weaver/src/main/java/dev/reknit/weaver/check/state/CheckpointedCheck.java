@@ -132,7 +132,7 @@ public final class CheckpointedCheck implements Check {
             walk.object(subject.type());
         }
         for (StateWalk.Obstacle each : walk.obstacles()) {
-            each.tell(subject, problems);
+            each.report(subject, problems);
         }
         checkMarks(subject, problems);
     }

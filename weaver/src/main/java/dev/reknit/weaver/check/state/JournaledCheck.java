@@ -87,7 +87,7 @@ public final class JournaledCheck implements Check {
         StateWalk walk = StateWalk.saved(subject.types());
         walk.arguments(method, "");
         for (StateWalk.Obstacle each : walk.obstacles()) {
-            each.tell(subject, problems);
+            each.report(subject, problems);
         }
     }
 

@@ -63,7 +63,7 @@ public final class StateWalk {
      */
     public record Obstacle(String message, boolean certain) {
         /** Reports this obstacle: as an error if it is certain, otherwise as a warning. */
-        public void tell(Subject at, Problems problems) {
+        public void report(Subject at, Problems problems) {
             if (certain) {
                 problems.error(at, message);
             } else {
@@ -200,7 +200,7 @@ public final class StateWalk {
                 case SHARED -> {}
                 case REFUSED -> refuse(step, verdict.reason());
                 case CAPTURED -> elements(step, use);
-                case UNKNOWN -> lookInto(step, use);
+                case UNKNOWN -> searchIn(step, use);
             }
         }
     }
@@ -266,7 +266,7 @@ public final class StateWalk {
         return types.index().find(name).stream().flatMap(each -> new Hierarchy(each, types.index()).names());
     }
 
-    private void lookInto(Step step, TypeUse.Named use) {
+    private void searchIn(Step step, TypeUse.Named use) {
         if (isPlatform(use.name())) {
             if (types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map")) {
                 elements(step, use);

@@ -41,6 +41,6 @@ public final class StepCheck implements Check {
     }
 
     static void checkValue(Subject subject, String path, TypeUse type, Problems problems) {
-        StateWalk.recorded(subject.types(), path, type).forEach(each -> each.tell(subject, problems));
+        StateWalk.recorded(subject.types(), path, type).forEach(each -> each.report(subject, problems));
     }
 }

@@ -7,7 +7,7 @@ import dev.reknit.cluster.internal.protocol.Command;
 import dev.reknit.cluster.internal.protocol.Command.Call;
 import dev.reknit.cluster.internal.protocol.Messages;
 import dev.reknit.cluster.internal.state.ObjectState;
-import dev.reknit.cluster.internal.state.ReplicatedState;
+import dev.reknit.cluster.internal.state.StateListener;
 import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of this process that wait for their outcome. Thread-safe. */
-public final class PendingCalls implements ReplicatedState.Listener {
+public final class PendingCalls implements StateListener {
     private static final int CLEANUP_EVERY = 1_000;
     private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(10);
 

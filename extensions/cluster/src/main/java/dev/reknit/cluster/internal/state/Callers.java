@@ -43,7 +43,7 @@ final class Callers {
      * Passes the results of a decision to the callers. Exceptions are not stored in the log, so the caller of a failed
      * call gets the exception that the local instance throws.
      */
-    void decided(Command.Decide decision, ReplicatedState.Listener listener) {
+    void decided(Command.Decide decision, StateListener listener) {
         for (Command.Decide.Result each : decision.results()) {
             Caller caller = byPlace.remove(each.place());
             if (caller != null && each.encoded().length > 0) {

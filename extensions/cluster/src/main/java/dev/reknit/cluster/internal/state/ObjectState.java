@@ -12,7 +12,6 @@ import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -54,16 +53,12 @@ public final class ObjectState {
     private static final long LOADING = -1;
 
     private final Member object;
-    private final ReplicatedState.Listener listener;
-    private final ArrayList<TimedCall> later;
-    private final Decisions decisions = new Decisions();
+    private final StateListener listener;
+    private final CallHistory history;
+    private final List<TimedCall> later;
+    private final Decisions decisions;
     private final Callers callers = new Callers();
     private final boolean original;
-    private byte[] saved;
-
-    /** The place of the last call in {@link #saved}. */
-    private long savedIndex;
-
     /** The size of the state when it was last encoded. */
     private int stateBytes;
 
@@ -157,14 +152,14 @@ public final class ObjectState {
         }
     }
 
-    ObjectState(Member object, Saved from, boolean original, ReplicatedState.Listener listener) {
+    ObjectState(Member object, Saved from, boolean original, StateListener listener) {
         this.object = object;
         this.listener = listener;
         this.original = original;
-        this.saved = from.state();
-        this.savedIndex = from.index();
-        this.stateBytes = saved.length;
-        this.later = new ArrayList<>(from.later());
+        this.history = new CallHistory(from);
+        this.later = history.later;
+        this.decisions = history.decisions;
+        this.stateBytes = from.state().length;
     }
 
     public Member object() {
@@ -250,7 +245,7 @@ public final class ObjectState {
 
     private void advanceSoon() {
         LiveReplica instance = live;
-        long upTo = lastIndex();
+        long upTo = history.lastIndex();
         if (instance != null) {
             instance.submit(replica -> advance(instance, replica, upTo));
         }
@@ -309,7 +304,7 @@ public final class ObjectState {
     }
 
     private long nextPlace() {
-        return placeAt(reached);
+        return history.placeAt(reached);
     }
 
     private void load(LiveReplica instance, Replica replica) {
@@ -317,7 +312,7 @@ public final class ObjectState {
         evolved = false;
         reached = 0;
         overruledAt = Decisions.NONE;
-        instance.load(replica, saved);
+        instance.load(replica, history.saved);
         stuck = null;
     }
 
@@ -356,7 +351,7 @@ public final class ObjectState {
     }
 
     private boolean reproduce(LiveReplica instance, Replica replica, RecordedOutcome recorded) {
-        List<TimedCall> calls = List.copyOf(later.subList(reached, countUpTo(recorded.last())));
+        List<TimedCall> calls = List.copyOf(later.subList(reached, history.countUpTo(recorded.last())));
         List<Outcome> outcomes = new ArrayList<>();
         try {
             if (Trials.reproduce(replica, calls, recorded, outcomes)) {
@@ -460,7 +455,7 @@ public final class ObjectState {
         synchronized (instance.monitor()) {
             if (retired
                     || live != instance
-                    || !advance(instance, replica, lastIndex())
+                    || !advance(instance, replica, history.lastIndex())
                     || nextPlace() == Decisions.NONE
                     || nextPlace() != decisions.undecidedFrom()) {
                 return;
@@ -506,13 +501,13 @@ public final class ObjectState {
 
     /** Applies a proposal if it covers exactly the first undecided calls; otherwise ignores it. */
     void decide(Command.Decide decision) {
-        int first = countUpTo(decisions.undecidedFrom() - 1);
+        int first = history.countUpTo(decisions.undecidedFrom() - 1);
         List<Command.Decide.Result> results = decision.results();
-        if (IntStream.range(0, results.size()).anyMatch(i -> results.get(i).place() != placeAt(first + i))) {
+        if (IntStream.range(0, results.size()).anyMatch(i -> results.get(i).place() != history.placeAt(first + i))) {
             return;
         }
         RecordedOutcome outcome = decision.outcome();
-        long next = placeAt(first + results.size());
+        long next = history.placeAt(first + results.size());
         decisions.record(outcome);
         callers.decided(decision, listener);
         if (outcome.hasState() && (isPassive() || !isUsable())) {
@@ -565,7 +560,7 @@ public final class ObjectState {
     /** Encodes the instance as soon as its lock is free, and drops the calls that the encoded state includes. */
     public void save() {
         LiveReplica instance = live;
-        long upTo = lastIndex();
+        long upTo = history.lastIndex();
         if (instance != null && hasCalls()) {
             instance.submit(replica -> {
                 boolean unused = advance(instance, replica, upTo) && reached > 0 && encode(instance, replica);
@@ -579,11 +574,11 @@ public final class ObjectState {
      */
     void save(Consumer<View> then) {
         LiveReplica instance = live;
-        long upTo = lastDecided();
+        long upTo = history.lastDecided();
         if (instance != null) {
             instance.submit(replica -> {
-                if (advance(instance, replica, upTo) && encode(instance, replica) && savedIndex == upTo) {
-                    then.accept(new View(this, state(), List.of(), revision, executed == upTo, answered));
+                if (advance(instance, replica, upTo) && encode(instance, replica) && history.savedIndex == upTo) {
+                    then.accept(new View(this, history.state(), List.of(), revision, executed == upTo, answered));
                 }
             });
         }
@@ -595,7 +590,7 @@ public final class ObjectState {
             if (replica.isSpoiled()) {
                 return false;
             }
-            replace(state, reached == 0 ? savedIndex : placeAt(reached - 1));
+            replace(state, reached == 0 ? history.savedIndex : history.placeAt(reached - 1));
             if (later.isEmpty()) {
                 instance.unpin();
             }
@@ -609,43 +604,9 @@ public final class ObjectState {
 
     // ---- the history
 
-    private long placeAt(int position) {
-        return position < later.size() ? later.get(position).index() : Decisions.NONE;
-    }
-
-    /** Returns how many of the later calls are at or before a place. */
-    private int countUpTo(long place) {
-        int low = 0;
-        for (int high = later.size(); low < high; ) {
-            int middle = (low + high) >>> 1;
-            if (placeAt(middle) <= place) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
-    }
-
-    private long lastIndex() {
-        return later.isEmpty() ? savedIndex : placeAt(later.size() - 1);
-    }
-
-    private long lastDecided() {
-        int decided = countUpTo(decisions.undecidedFrom() - 1);
-        return decided == 0 ? savedIndex : placeAt(decided - 1);
-    }
-
     private void replace(byte[] state, long index) {
-        // Keep the old array if it is equal: hashes are cached by array identity.
-        saved = Arrays.equals(saved, state) ? saved : state;
-        savedIndex = index;
+        reached = Math.max(0, reached - history.fold(state, index));
         stateBytes = state.length;
-        int folded = countUpTo(index);
-        later.subList(0, folded).clear();
-        later.trimToSize();
-        reached = Math.max(0, reached - folded);
-        decisions.forgetUpTo(index);
         callers.dropUpTo(index);
         saveFailed = false;
         standInFailed = false;
@@ -674,7 +635,7 @@ public final class ObjectState {
 
     /** Returns whether the object has decided calls that no instance will fold into the state. */
     public boolean needsCompaction() {
-        return placeAt(0) < decisions.undecidedFrom() && isPassive() && repaired == null;
+        return history.placeAt(0) < decisions.undecidedFrom() && isPassive() && repaired == null;
     }
 
     public boolean hasStandInFailed() {
@@ -688,7 +649,7 @@ public final class ObjectState {
         }
         if (result == null) {
             standInFailed = true;
-        } else if (result.index() >= savedIndex) {
+        } else if (result.index() >= history.savedIndex) {
             replace(result.state(), result.index());
         }
     }
@@ -698,12 +659,8 @@ public final class ObjectState {
      */
     public boolean hasUnapplied(long index) {
         Stuck stopped = stuck;
-        return (isPassive() || (stopped == null ? haltedAt == index : stopped.index == index)) && isSkippable(index);
-    }
-
-    private boolean isSkippable(long index) {
-        int count = countUpTo(index);
-        return count > 0 && placeAt(count - 1) == index && decisions.stateIncluding(index) == null;
+        return (isPassive() || (stopped == null ? haltedAt == index : stopped.index == index))
+                && history.isSkippable(index);
     }
 
     /**
@@ -712,16 +669,16 @@ public final class ObjectState {
      * Returns false if the object has no such call.
      */
     boolean skip(long index) {
-        if (!isSkippable(index)) {
+        if (!history.isSkippable(index)) {
             return false;
         }
         if (decisions.covering(index) == null) {
-            later.remove(countUpTo(index) - 1);
+            later.remove(history.countUpTo(index) - 1);
         }
         long first = decisions.revokeFrom(index);
         revision++;
         standInFailed = false;
-        decisions.undecidedFrom(placeAt(countUpTo(first - 1)));
+        decisions.undecidedFrom(history.placeAt(history.countUpTo(first - 1)));
         reload();
         proposeIfOwn();
         return true;
@@ -739,7 +696,7 @@ public final class ObjectState {
      * adopted now.
      */
     public boolean adopt(Saved other) {
-        if (other.index() < savedIndex
+        if (other.index() < history.savedIndex
                 || other.index() >= decisions.undecidedFrom()
                 || (live != null && live.isBusy())) {
             return false;
@@ -766,33 +723,22 @@ public final class ObjectState {
         return calls > 0 && replica != null && replica.isDue(calls, System.nanoTime() - firstNanos);
     }
 
-    /** Returns the encoded state without the calls since then. */
-    private Saved state() {
-        return new Saved(saved, savedIndex, List.of());
-    }
-
     View view() {
-        List<TimedCall> decided = List.copyOf(later.subList(0, countUpTo(decisions.undecidedFrom() - 1)));
-        Saved all = new Saved(saved, savedIndex, decided);
-        return new View(this, all, decisions.recorded(), revision, executed == lastDecided(), answered);
+        return new View(
+                this, history.decided(), decisions.recorded(), revision, executed == history.lastDecided(), answered);
     }
 
     /** Returns the object for a backup or a recovery: the newest state that it knows, and all calls after that. */
     Saved export() {
         save();
-        Saved base = decisions.recorded().stream()
-                .filter(RecordedOutcome::hasState)
-                .map(each -> new Saved(each.state(), each.last(), List.of()))
-                .reduce(state(), (earlier, each) -> each);
-        int included = base.index() == savedIndex ? 0 : countUpTo(base.index());
-        return new Saved(base.state(), base.index(), List.copyOf(later.subList(included, later.size())));
+        return history.newest();
     }
 
     /** Writes the object into a snapshot. */
     void write(DataOutput to) throws IOException {
         save();
         Wire.write(object, to);
-        Wire.write(new Saved(saved, savedIndex, later), to);
+        Wire.write(new Saved(history.saved, history.savedIndex, later), to);
         calls = 0;
     }
 }

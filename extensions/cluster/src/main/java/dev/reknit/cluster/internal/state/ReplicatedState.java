@@ -19,21 +19,17 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,14 +63,12 @@ public final class ReplicatedState {
     /** The snapshot format used until the log contains a batch, so that members without batching can read it. */
     private static final int WITHOUT_BATCHES = 2;
 
-    private final Listener listener;
+    private final StateListener listener;
     private final Set<Long> givenUp;
     private final Sessions sessions = new Sessions();
     private final LeaseTable leases = new LeaseTable();
+    private final Foundings foundings = new Foundings();
     private volatile Map<Member, ObjectState> objects = new ConcurrentHashMap<>();
-
-    /** The chunks of initial states that are not complete yet. */
-    private final Map<UUID, TreeMap<Integer, byte[]>> offered = new LinkedHashMap<>();
 
     /** The objects that are still in a member's former store, each with the name of that member. */
     private final Map<Member, String> reserved = new ConcurrentHashMap<>();
@@ -126,44 +120,8 @@ public final class ReplicatedState {
         private static final long serialVersionUID = 1;
     }
 
-    /** Receives notifications from the state machine, which holds its monitor during the calls. */
-    public interface Listener {
-        /**
-         * Reports that a call was executed on this member, or has failed permanently.
-         *
-         * @param replica the replica that has executed the call; null if the failure is not from the method body
-         * @return whether a caller in this process gets this outcome
-         */
-        boolean made(Call call, Outcome outcome, @Nullable Replica replica);
-
-        /** Called when the log has recorded the result of a call. */
-        default void decided(Call call, byte[] result) {}
-
-        /** Returns whether a caller in this process waits for a call. */
-        default boolean isAwaited(Call call) {
-            return false;
-        }
-
-        /** Appends a proposal, and waits a limited time until it is applied here. Is called without the monitor. */
-        default void propose(Command.Decide proposal) {}
-
-        /**
-         * Called when this member's instance computes an outcome that differs from the recorded one, which prevails.
-         */
-        default void overruled(Member object) {}
-
-        /** Called when an object has stopped on this member. */
-        default void stopped(ObjectState.Stuck stuck) {}
-
-        /** Called when the state of an object cannot be saved, so that its calls are kept. */
-        default void unsaved(Member object, RuntimeException why) {}
-
-        /** Called when a call was skipped. */
-        default void skipped(Member object, long index) {}
-    }
-
     /** Creates an empty state. {@code givenUp} holds the places of the calls that {@code skipEntries} skips. */
-    public ReplicatedState(Listener listener, Set<Long> givenUp) {
+    public ReplicatedState(StateListener listener, Set<Long> givenUp) {
         this.listener = listener;
         this.givenUp = givenUp;
     }
@@ -283,22 +241,17 @@ public final class ReplicatedState {
 
     private void found(Found found, long place) {
         if (objects.containsKey(found.object())) {
-            offered.remove(found.founding());
+            foundings.drop(found.founding());
             return;
         }
-        TreeMap<Integer, byte[]> parts = offered.computeIfAbsent(found.founding(), any -> new TreeMap<>());
-        parts.put(found.part(), found.bytes());
-        if (parts.size() < found.parts()) {
+        byte[] whole = foundings.add(found);
+        if (whole == null) {
             return;
         }
-        offered.remove(found.founding());
-        ByteBuffer whole = ByteBuffer.allocate(
-                parts.values().stream().mapToInt(each -> each.length).sum());
-        parts.values().forEach(whole::put);
         // The place orders the new state after any removed object with the same key.
         Saved saved = found.withCalls()
-                ? Wire.read(whole.array(), from -> Wire.readSaved(from, true))
-                : new Saved(whole.array(), hasRemovals ? place : 0, List.of());
+                ? Wire.read(whole, from -> Wire.readSaved(from, true))
+                : new Saved(whole, hasRemovals ? place : 0, List.of());
         boolean original = !hasRemovals || reserved.containsKey(found.object());
         objects.put(found.object(), begin(new ObjectState(found.object(), saved, original, listener)));
         reserved.remove(found.object());
@@ -339,7 +292,7 @@ public final class ReplicatedState {
             }
         }
         if (remove.erase()) {
-            offered.clear();
+            foundings.clear();
             erasedAt = index;
         }
     }
@@ -694,15 +647,7 @@ public final class ReplicatedState {
         }
         changed.removeIf(each -> !each.hasCalls() && !each.isUnconfirmed());
         snapshotHasCalls = !changed.isEmpty();
-        to.writeInt(offered.size());
-        for (Map.Entry<UUID, TreeMap<Integer, byte[]>> each : offered.entrySet()) {
-            Wire.write(each.getKey(), to);
-            to.writeInt(each.getValue().size());
-            for (Map.Entry<Integer, byte[]> part : each.getValue().entrySet()) {
-                to.writeInt(part.getKey());
-                Wire.write(part.getValue(), to);
-            }
-        }
+        foundings.write(to);
         leases.write(to);
         to.writeUTF(String.join(",", admitted));
         to.writeInt(reserved.size());
@@ -735,14 +680,7 @@ public final class ReplicatedState {
         millis = from.readLong();
         sessions.read(from);
         readObjects(from, version);
-        offered.clear();
-        for (int left = from.readInt(); left > 0; left--) {
-            TreeMap<Integer, byte[]> parts = new TreeMap<>();
-            offered.put(Wire.readId(from), parts);
-            for (int more = from.readInt(); more > 0; more--) {
-                parts.put(from.readInt(), Wire.readBytes(from));
-            }
-        }
+        foundings.read(from);
         reserved.clear();
         if (version > 1) {
             leases.read(from);

@@ -140,7 +140,7 @@ public final class PendingChanges {
 
     /** Notes that the object's state was replaced as a whole, or may differ from the journal in any part. */
     public void replaced() {
-        drift.strayed();
+        drift.markDiverged();
         changedAnything();
         markUnlogged();
     }
@@ -153,7 +153,7 @@ public final class PendingChanges {
 
     /** Notes that an atomic unit has changed the state. */
     public void changedInUnit() {
-        drift.strayed();
+        drift.markDiverged();
         markFileStale();
     }
 

@@ -4,7 +4,7 @@ package dev.reknit.runtime.durable.changes;
  * Tracks whether one replica has changes that the others lack. Guarded by the object's lock, unless stated otherwise.
  */
 public final class ReplicaDrift {
-    private volatile boolean strayed;
+    private volatile boolean diverged;
 
     /** Whether the other replicas have also executed the running call. */
     private boolean repeated;
@@ -16,32 +16,32 @@ public final class ReplicaDrift {
     private boolean leading;
 
     /** Notes a change of this replica alone. Called by any thread. */
-    public void strayed() {
-        if (!strayed) {
-            strayed = true;
+    public void markDiverged() {
+        if (!diverged) {
+            diverged = true;
         }
     }
 
-    public boolean hasStrayed() {
-        return strayed;
+    public boolean hasDiverged() {
+        return diverged;
     }
 
     /** Notes that the replicas have the same state. */
-    public void inLine() {
-        strayed = false;
+    public void markInSync() {
+        diverged = false;
     }
 
     /** Notes a change that a comparison has found. */
     public void found() {
         if (!leading) {
-            strayed();
+            markDiverged();
         }
     }
 
     /** Notes the end of a call. */
     public void committed(boolean changed) {
         if (changed && !repeated) {
-            strayed();
+            markDiverged();
         }
         repeated = false;
     }

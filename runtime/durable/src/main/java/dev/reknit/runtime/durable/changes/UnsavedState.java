@@ -143,7 +143,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     private void changedOutside() {
-        pending.drift().strayed();
+        pending.drift().markDiverged();
         binding.listener().changedOutside();
     }
 
@@ -587,22 +587,22 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         pending.markFileStale();
     }
 
-    /** Returns whether this replica alone was changed since it was {@link #inLine}. Compares as much as a call does. */
-    public boolean hasStrayed() {
+    /** Returns whether this replica alone was changed since {@link #markInSync}. Compares as much as a call does. */
+    public boolean hasDiverged() {
         assert object().isLocked();
         verifications.advance(VERIFIED_BYTES);
         compareIfSmall();
-        return compareHandedOutBeforeCall() || drift().hasStrayed();
+        return compareHandedOutBeforeCall() || drift().hasDiverged();
     }
 
     /**
      * Notes that the replicas are equal. A part with a queued write is not tracked, and may differ again at any time.
      */
-    public void inLine() {
+    public void markInSync() {
         assert object().isLocked();
-        drift().inLine();
+        drift().markInSync();
         if (!pending.outsideWrites().isEmpty()) {
-            drift().strayed();
+            drift().markDiverged();
         }
     }
 

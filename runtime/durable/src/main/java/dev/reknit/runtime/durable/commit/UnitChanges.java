@@ -11,7 +11,6 @@ import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Verification;
@@ -209,11 +208,6 @@ public final class UnitChanges implements ChangedObjects {
         }
     }
 
-    private static boolean isDurable(Object object) {
-        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        return lock != null && lock.listener() != null;
-    }
-
     @Override
     public void changed(Object object) {
         report(object, each -> each.mayHave(object), each -> each.calls().changed(object));
@@ -252,7 +246,7 @@ public final class UnitChanges implements ChangedObjects {
      * to every locked state that may contain it.
      */
     private void report(Object object, Predicate<CommitView> mayHave, Consumer<CommitView> to) {
-        anyPart |= !isDurable(object);
+        anyPart |= !InstanceLock.isDurable(object);
         Keeper keeper = Keeper.of(object);
         if (keeper != null) {
             CallJournal owner = byKeeper.get(keeper);

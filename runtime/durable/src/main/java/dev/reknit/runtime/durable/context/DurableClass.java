@@ -2,11 +2,11 @@ package dev.reknit.runtime.durable.context;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
-import dev.reknit.Key;
 import dev.reknit.OnDivergence;
 import dev.reknit.Recover;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.OwnerSerializer;
 import dev.reknit.runtime.journal.JournaledMethods;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -137,24 +137,13 @@ public record DurableClass(
     }
 
     private static @Nullable MethodHandle key(MethodHandles.Lookup lookup) {
-        Field field = keyField(lookup.lookupClass());
+        Field field = OwnerSerializer.keyField(lookup.lookupClass());
         return field == null ? null : reader(field, lookup);
-    }
-
-    private static @Nullable Field keyField(Class<?> type) {
-        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (field.isAnnotationPresent(Key.class)) {
-                    return field;
-                }
-            }
-        }
-        return null;
     }
 
     /** Returns the type of a class's key, or null if it has none. */
     public static @Nullable Class<?> keyType(Class<?> type) {
-        Field field = keyField(type);
+        Field field = OwnerSerializer.keyField(type);
         return field == null ? null : field.getType();
     }
 

@@ -173,7 +173,7 @@ public final class ObjectHistory {
     }
 
     /** Applies a rename by merging the history of the new name, which has no earlier records. */
-    void goOnAs(ObjectHistory renamed) {
+    void continueAs(ObjectHistory renamed) {
         identity = renamed.identity;
         names.addAll(renamed.names);
         numbers.addAll(renamed.numbers);

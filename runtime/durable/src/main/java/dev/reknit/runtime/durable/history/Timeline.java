@@ -269,7 +269,7 @@ public final class Timeline {
                     ? object(identity.named(each), 0)
                     : byName.get(identity.named(each));
             if (former != null && former != byName.get(identity)) {
-                former.goOnAs(object(identity, 0));
+                former.continueAs(object(identity, 0));
                 former.names().forEach(name -> byName.put(name, former));
                 former.numbers().forEach(number -> byNumber.put(number, former));
             }

@@ -58,7 +58,7 @@ final class Deletion {
         known.forEach((identity, own) ->
                 positions.put(identity, store.directory().giveUp(store.store(), Map.of(identity, own), true)));
         store.store().awaitDurable(Collections.max(positions.values()));
-        positions.forEach((identity, position) -> goOn(identity, known.getOrDefault(identity, Set.of()), position));
+        positions.forEach((identity, position) -> resume(identity, known.getOrDefault(identity, Set.of()), position));
     }
 
     private void addNumbersInJournal(Map<Identity, Set<Long>> known) {
@@ -102,7 +102,7 @@ final class Deletion {
      *
      * @param position the position of the deletion record
      */
-    void goOn(Identity identity, Collection<Long> own, long position) {
+    void resume(Identity identity, Collection<Long> own, long position) {
         identities.put(identity, position);
         traces.add(() -> JournalRecord.Erasure.append(store.store(), own, position));
         own.forEach(each -> numbers.put(each, position));

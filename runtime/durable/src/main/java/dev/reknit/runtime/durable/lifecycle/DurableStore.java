@@ -385,7 +385,7 @@ public final class DurableStore {
     /** Deletes obsolete files, and completes the erasures that were interrupted. */
     public void finishDeletions() {
         Deletion deletion = new Deletion(this);
-        directory.unfinished().forEach(each -> deletion.goOn(each.identity(), each.numbers(), each.position()));
+        directory.unfinished().forEach(each -> deletion.resume(each.identity(), each.numbers(), each.position()));
         deletion.end();
     }
 
@@ -542,10 +542,6 @@ public final class DurableStore {
     /** Undoes {@link #enter}. */
     public void leave() {
         users.decrementAndGet();
-    }
-
-    public boolean isEntered() {
-        return users.get() > 0;
     }
 
     /** Returns whether no object of this store is referenced or being created. */

@@ -52,10 +52,6 @@ public final class ObjectOrigin {
         factoryReturned();
     }
 
-    public boolean comesBack() {
-        return durable.context().reloads();
-    }
-
     /** Inherits the origin that the same Java object had before it was reloaded. */
     public void succeed(ObjectOrigin earlier) {
         if (earlier.isObtainedByKey()) {

@@ -48,7 +48,7 @@ final class UnclaimedNames {
         }
         for (String each : names) {
             if (CLASS.matcher(each).matches() && !isDurable(each, type.type().getClassLoader()) && claimed.add(each)) {
-                tell(each, identity.name());
+                report(each, identity.name());
             }
         }
     }
@@ -88,7 +88,7 @@ final class UnclaimedNames {
         }
     }
 
-    private void tell(String former, String name) {
+    private void report(String former, String name) {
         store.report(StoreCode.RECOVERY_CLASS_UNCLAIMED, former, name);
     }
 }

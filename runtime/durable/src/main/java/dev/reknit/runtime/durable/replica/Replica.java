@@ -24,7 +24,7 @@ public final class Replica {
     private volatile @Nullable DurableObject place;
 
     /** Whether this replica has executed all calls since it received the state. Guarded by the lock of the proxy. */
-    private boolean inLine;
+    private boolean markInSync;
 
     /**
      * Whether the replica's whole state has been traversed since it was loaded. Objects that calls add later are
@@ -56,13 +56,13 @@ public final class Replica {
         place = taken;
     }
 
-    boolean isInLine() {
-        return inLine;
+    boolean isInSync() {
+        return markInSync;
     }
 
     /** Marks this replica's state as outdated. */
     void fallBehind() {
-        inLine = false;
+        markInSync = false;
         InstanceLock lock = place().lock();
         lock.lock();
         try {
@@ -73,7 +73,7 @@ public final class Replica {
     }
 
     /** Notes that this replica has its initial state, like the primary. */
-    void beginInLine() {
+    void beginInSync() {
         apart(this::watch);
     }
 
@@ -86,7 +86,7 @@ public final class Replica {
     Object[] load(StateImage image) {
         List<@Nullable Object[]> values = new ArrayList<>(1);
         apart(() -> {
-            inLine = false;
+            markInSync = false;
             values.add(fill(image));
             Settling.recovered(self);
             watch();
@@ -115,7 +115,7 @@ public final class Replica {
     long restore(StateImage birth) {
         long[] replayed = {0};
         apart(() -> {
-            inLine = false;
+            markInSync = false;
             replayed[0] = replay(birth);
             Settling.recovered(self);
             watch();
@@ -156,8 +156,8 @@ public final class Replica {
             place().unsaved().startTracking(self);
             watched = true;
         }
-        place().unsaved().inLine();
-        inLine = true;
+        place().unsaved().markInSync();
+        markInSync = true;
     }
 
     /** Runs a task with the lock of this replica's place, and outside of any scope of this thread. */

@@ -50,7 +50,7 @@ final class ReplicaAlignment {
         wanted.removeIf(each -> !ejectedToo && !round.isFit(each.number()));
         boolean mayCopy = replicas.mayCopy();
         for (Replica each : wanted) {
-            if (mayCopy && !each.isInLine()) {
+            if (mayCopy && !each.isInSync()) {
                 try {
                     align(each);
                 } catch (RuntimeException failure) {
@@ -58,7 +58,7 @@ final class ReplicaAlignment {
                 }
             }
         }
-        wanted.removeIf(each -> !each.isInLine());
+        wanted.removeIf(each -> !each.isInSync());
         return wanted;
     }
 
@@ -70,15 +70,15 @@ final class ReplicaAlignment {
         Environment environment = replicas.environment();
         long began = environment.clock().nanoTime();
         save();
-        durable.unsaved().inLine();
+        durable.unsaved().markInSync();
         if (enclosed) {
-            log.afterwards(() -> durable.unsaved().drift().strayed());
+            log.afterwards(() -> durable.unsaved().drift().markDiverged());
         }
         StateImage image = replicas.image(replicas.primary());
         boolean disputed = replicas.votes()
                 && replicas.standbys().stream()
                         .anyMatch(
-                                each -> each.isInLine() && !replicas.image(each).isSame(image));
+                                each -> each.isInSync() && !replicas.image(each).isSame(image));
         Source source = Source.PRIMARY;
         if (disputed && !isEntangled()) {
             source = restore(behind);
@@ -95,7 +95,7 @@ final class ReplicaAlignment {
 
     /** Prepares a standby to replace the primary, which must not be {@linkplain #isEntangled entangled}. */
     Source prepare(Replica standby) {
-        return replicas.isHot() && standby.isInLine() ? Source.OWN : restore(standby);
+        return replicas.isHot() && standby.isInSync() ? Source.OWN : restore(standby);
     }
 
     private Source restore(Replica standby) {

@@ -110,7 +110,7 @@ final class ReplicaCall {
             return alone(answer);
         }
         if (answer.isKept()) {
-            followers.removeIf(each -> each == replicas.primary() || !each.isInLine());
+            followers.removeIf(each -> each == replicas.primary() || !each.isInSync());
             followers.forEach(each -> each.apart(() -> repeat(each, copies.copy(), answer)));
             repeatedBy(followers);
         }
@@ -138,7 +138,7 @@ final class ReplicaCall {
     private Attempt alone(Attempt answer, String why) {
         boolean changed = answer.isKept() && log.mark() != mark;
         if (changed) {
-            durable.unsaved().drift().strayed();
+            durable.unsaved().drift().markDiverged();
         }
         if ((changed || replicas.votes()) && !method.told().getAndSet(true)) {
             replicas.environment()
@@ -224,7 +224,7 @@ final class ReplicaCall {
     private List<Replica> successors() {
         List<Replica> standbys = replicas.standbys();
         standbys.sort(Comparator.comparing(
-                each -> !round.isFit(each.number()) ? 2 : replicas.isHot() && each.isInLine() ? 0 : 1));
+                each -> !round.isFit(each.number()) ? 2 : replicas.isHot() && each.isInSync() ? 0 : 1));
         return standbys;
     }
 
@@ -372,12 +372,12 @@ final class ReplicaCall {
         long began = now();
         poll.judge();
         Replica next =
-                poll.voters.stream().filter(Replica::isInLine).findFirst().orElseThrow();
+                poll.voters.stream().filter(Replica::isInSync).findFirst().orElseThrow();
         arguments = copies.hasParts() ? copies.moveTo(next) : arguments;
         next.apart(() -> promote(next));
         // Save the whole state again, since the store may have checkpoints of the outvoted primary's wrong state.
         durable.unsaved().pending().replaced();
-        durable.unsaved().inLine();
+        durable.unsaved().markInSync();
         durable.checkpointer().changedOutside();
         promoted(
                 outvoted.replica,
@@ -530,7 +530,7 @@ final class ReplicaCall {
         protected void undo(UndoLog log) {
             UnsavedState state = ((DurableObject) Objects.requireNonNull(log.takeReference())).unsaved();
             state.drift().repeated(false);
-            state.drift().strayed();
+            state.drift().markDiverged();
         }
 
         @Override

@@ -141,17 +141,17 @@ public final class ReplicaSet implements ObjectExtension {
     /**
      * Prepares the standbys once the primary is recovered.
      *
-     * @param comesBack whether the primary has loaded a saved state
+     * @param wasLoaded whether the primary has loaded a saved state
      */
     @Override
-    public void recovered(boolean comesBack) {
+    public void recovered(boolean wasLoaded) {
         ship();
         if (isHot()) {
-            StateImage image = comesBack || durable().unsaved().hasStrayed() ? image(primary) : null;
-            durable().unsaved().inLine();
+            StateImage image = wasLoaded || durable().unsaved().hasDiverged() ? image(primary) : null;
+            durable().unsaved().markInSync();
             for (Replica each : standbys()) {
                 if (image == null) {
-                    each.beginInLine();
+                    each.beginInSync();
                 } else {
                     prepare(each, () -> each.load(image));
                 }
@@ -271,18 +271,18 @@ public final class ReplicaSet implements ObjectExtension {
 
     /** Finds the hot standbys that do not have the state of the primary any more. */
     void findStrays() {
-        boolean allOfThem = durable().unsaved().hasStrayed();
+        boolean allOfThem = durable().unsaved().hasDiverged();
         for (Replica each : all) {
-            if (each != primary && each.isInLine() && (allOfThem || hasStrayed(each.place()))) {
+            if (each != primary && each.isInSync() && (allOfThem || hasDiverged(each.place()))) {
                 each.fallBehind();
             }
         }
     }
 
-    private static boolean hasStrayed(DurableObject place) {
+    private static boolean hasDiverged(DurableObject place) {
         place.lock().lock();
         try {
-            return place.unsaved().hasStrayed();
+            return place.unsaved().hasDiverged();
         } finally {
             place.lock().unlock();
         }

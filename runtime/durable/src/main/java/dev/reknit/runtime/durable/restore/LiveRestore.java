@@ -220,7 +220,7 @@ public final class LiveRestore {
             position = store.store().append(RecordType.UNIT, unit::write, Durability.ASYNC);
             store.index().unit(position, unit);
         } catch (RuntimeException | Error failure) {
-            objects.forEach(each -> each.takeBack(failure));
+            objects.forEach(each -> each.rollBack(failure));
             throw new StoreException(first + " was not restored: " + failure.getMessage(), failure);
         }
         objects.forEach(RestoredObject::keep);

@@ -118,7 +118,7 @@ final class RestoredObject implements ReplayListener {
      * Rolls back to the state before the restore. If that fails too, the object is closed; the journal still has that
      * state.
      */
-    void takeBack(Throwable why) {
+    void rollBack(Throwable why) {
         try {
             if (past != null) {
                 unsaved.recordFailed(past);

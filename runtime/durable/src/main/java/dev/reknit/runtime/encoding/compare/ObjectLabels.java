@@ -13,6 +13,7 @@ import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.Digest;
+import dev.reknit.runtime.state.InstanceLock;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -203,7 +204,7 @@ final class ObjectLabels {
         } else if (value instanceof Enum<?> constant) {
             return PartReader.hash(constant.name()) + 1;
         } else if (isOtherState(value)) {
-            return ofValue(SaveableSerializer.listener(value) instanceof StateOwner owner ? owner.key() : null) + 1;
+            return ofValue(InstanceLock.listenerOf(value) instanceof StateOwner owner ? owner.key() : null) + 1;
         } else if (isCode(value)) {
             return 1;
         } else if (hasIdentity(value)) {

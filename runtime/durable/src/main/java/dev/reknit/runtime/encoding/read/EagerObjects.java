@@ -132,12 +132,12 @@ final class EagerObjects {
         }
         if (!known.get(slot)) {
             FinalFields.deepestFirst(
-                    stored, slot, each -> !known.get(each) && stored.slots().objects[each] == null, this::look);
+                    stored, slot, each -> !known.get(each) && stored.slots().objects[each] == null, this::examine);
         }
         return leading.get(slot);
     }
 
-    private void look(int slot) {
+    private void examine(int slot) {
         known.set(slot);
         if (all.get(slot)) {
             leading.set(slot);

@@ -31,6 +31,7 @@ import dev.reknit.runtime.encoding.types.ReadContext;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.internal.Host;
+import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -406,11 +407,11 @@ public final class ObjectLoader implements ReadContext {
 
     /** Resolves an embedded copy of a durable object to the live object, using the key stored in the copy. */
     private Object owner(int slot, StoredClass type, Class<?> declared) {
-        String name = OwnerSerializer.keyField(declared);
+        Field keyField = OwnerSerializer.keyField(declared);
         Object key = null;
         StateReader.Place place = enter(slot, -1);
         for (Shape.Field each : type.fields()) {
-            if (each.name().equals(name)) {
+            if (keyField != null && each.name().equals(keyField.getName())) {
                 key = reader.boxed(each.letter());
                 break;
             }

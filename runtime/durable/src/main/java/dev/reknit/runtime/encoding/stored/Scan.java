@@ -138,7 +138,7 @@ public final class Scan {
         contents(type.descriptor, in, numbers);
         for (StoredGraph.Piece each : graph.pieces(slot)) {
             if (each.kind() == DescriptorTable.CHANGES) {
-                changes(type.descriptor, graph.input(each), numbers);
+                entries(type.descriptor, true, graph.input(each), numbers, numbers);
             } else {
                 contents(type.descriptor, graph.input(each), numbers);
             }
@@ -147,23 +147,16 @@ public final class Scan {
 
     /** Reports the objects in the keys of a map, or in the elements of another collection, from contents or changes. */
     public void keys(Descriptor type, boolean changes, ByteInput in, LongConsumer numbers) {
-        boolean entries = type.contents() == Contents.ENTRIES;
-        while (!in.atEnd()) {
-            boolean there = !changes || in.bool();
-            skipReference(in, numbers);
-            if (there && entries) {
-                skipReference(in, null);
-            }
-        }
+        entries(type, changes, in, numbers, null);
     }
 
-    /** Skips changes by key, up to the end of the input. */
-    void changes(Descriptor type, ByteInput in, @Nullable LongConsumer numbers) {
+    private void entries(
+            Descriptor type, boolean changes, ByteInput in, LongConsumer keys, @Nullable LongConsumer values) {
         while (!in.atEnd()) {
-            boolean there = in.bool();
-            skipReference(in, numbers);
+            boolean there = !changes || in.bool();
+            skipReference(in, keys);
             if (there && type.contents() == Contents.ENTRIES) {
-                skipReference(in, numbers);
+                skipReference(in, values);
             }
         }
     }

@@ -29,7 +29,7 @@ public final class DeclaredTypes {
         DeclaredTypes types = new DeclaredTypes();
         start.forEach(types::add);
         while (!types.open.isEmpty()) {
-            types.look(types.open.remove());
+            types.visit(types.open.remove());
         }
         return types.found;
     }
@@ -42,7 +42,7 @@ public final class DeclaredTypes {
         }
     }
 
-    private void look(Class<?> type) {
+    private void visit(Class<?> type) {
         try {
             if (type.isSealed()) {
                 for (Class<?> each : type.getPermittedSubclasses()) {

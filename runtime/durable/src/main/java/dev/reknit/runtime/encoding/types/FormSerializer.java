@@ -102,9 +102,9 @@ public final class FormSerializer extends Serializer {
         }
         try {
             Object read = Objects.requireNonNull(
-                    new FormReader(type(), from.types(), bytes, contents.listIterator(1)).read(target));
+                    new FormReader(type(), from.graph().types(), bytes, contents.listIterator(1)).read(target));
             if (hasCopied(read, contents)) {
-                from.outdated();
+                from.graph().outdated();
             }
             return read;
         } catch (IOException | ClassNotFoundException failure) {

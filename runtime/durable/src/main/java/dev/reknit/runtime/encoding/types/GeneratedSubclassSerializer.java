@@ -5,7 +5,6 @@ import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Tracked;
 
 /**
  * The serializer of a subclass that a container generated from a woven class. A durable instance is written and
@@ -28,17 +27,14 @@ public final class GeneratedSubclassSerializer extends Serializer {
     /** Returns the serializer that restores state into an existing object. */
     public static Serializer ofThere(Object there) {
         Serializer serializer = Serializers.of(there.getClass());
-        return serializer instanceof GeneratedSubclassSerializer made && isDurable(there) ? made.woven : serializer;
-    }
-
-    private static boolean isDurable(Object object) {
-        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        return lock != null && lock.listener() != null;
+        return serializer instanceof GeneratedSubclassSerializer made && InstanceLock.isDurable(there)
+                ? made.woven
+                : serializer;
     }
 
     @Override
     public Serializer of(Object object) {
-        return isDurable(object) ? woven.of(object) : refused;
+        return InstanceLock.isDurable(object) ? woven.of(object) : refused;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.state.InstanceLock;
 import java.lang.reflect.Field;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +34,12 @@ public final class OwnerSerializer extends Serializer {
         return FORMS.get(type);
     }
 
-    /** Returns the name of the {@link Key} field, or null if there is none. */
-    public static @Nullable String keyField(Class<?> type) {
+    /** Returns the {@link Key} field, or null if there is none. */
+    public static @Nullable Field keyField(Class<?> type) {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 if (field.isAnnotationPresent(Key.class)) {
-                    return field.getName();
+                    return field;
                 }
             }
         }
@@ -47,12 +48,12 @@ public final class OwnerSerializer extends Serializer {
 
     @Override
     public void write(Object object, StateWriter to) {
-        to.putReference(SaveableSerializer.listener(object) instanceof StateOwner owner ? owner.key() : null);
+        to.putReference(InstanceLock.listenerOf(object) instanceof StateOwner owner ? owner.key() : null);
     }
 
     @Override
     public Object make(StateReader from) {
         Object key = from.takeReference();
-        return from.owner(type(), key == null ? null : key.toString());
+        return from.graph().types().owners().find(type(), key == null ? null : key.toString());
     }
 }

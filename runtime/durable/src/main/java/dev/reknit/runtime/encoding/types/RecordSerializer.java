@@ -144,7 +144,7 @@ final class RecordSerializer extends Serializer {
             Object made = construct(values);
             List<CopiedComponent> copies = copies(made, values);
             if (copies.isEmpty() || !from.foundEager()) {
-                from.copied(copies);
+                from.graph().copied(copies);
                 return made;
             }
         } catch (StateReadException refused) {
@@ -154,7 +154,7 @@ final class RecordSerializer extends Serializer {
         }
         from.finishParts();
         Object made = construct(values);
-        from.copied(copies(made, values));
+        from.graph().copied(copies(made, values));
         return made;
     }
 

@@ -13,9 +13,7 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.internal.Host;
-import dev.reknit.runtime.state.CommitListener;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Tracked;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -63,7 +61,7 @@ public final class SaveableSerializer extends Serializer {
 
     /** Returns whether an object is durable, with its own stored state. */
     public static boolean isOwner(Object object) {
-        return listener(object) instanceof StateOwner owner && owner.isOf(object);
+        return InstanceLock.listenerOf(object) instanceof StateOwner owner && owner.isOf(object);
     }
 
     /** Returns whether a final field of a durable object holds a container's bean, which is not part of its state. */
@@ -74,12 +72,6 @@ public final class SaveableSerializer extends Serializer {
     /** Returns whether the value of a final field of a durable object is a bean or a lock, and so is not saved. */
     public static boolean isSupplied(Object value) {
         return value.getClass() == Object.class || isInjected(value);
-    }
-
-    /** Returns the commit listener of an object, or null if it has none. */
-    public static @Nullable CommitListener listener(Object object) {
-        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        return lock == null ? null : lock.listener();
     }
 
     static Serializer of(Class<?> type) {
@@ -125,7 +117,7 @@ public final class SaveableSerializer extends Serializer {
 
     @Override
     public void put(Object object, StateWriter to) {
-        if (owns && !to.knows(object) && listener(object) instanceof StateOwner owner) {
+        if (owns && !to.knows(object) && InstanceLock.listenerOf(object) instanceof StateOwner owner) {
             if (!owner.isOf(object)) {
                 throw to.refusal("a copy of a " + type().getName()
                         + " that was created without a constructor, and is not durable: refer to the"
@@ -163,7 +155,7 @@ public final class SaveableSerializer extends Serializer {
     public void write(Object object, StateWriter to) {
         Saveable saveable = (Saveable) object;
         // The values of a durable object's final fields come from its own constructor.
-        to.given(owns && listener(object) instanceof StateOwner);
+        to.given(owns && InstanceLock.listenerOf(object) instanceof StateOwner);
         saveable.reknit$saveFinal(to);
         to.given(false);
         saveable.reknit$save(to);

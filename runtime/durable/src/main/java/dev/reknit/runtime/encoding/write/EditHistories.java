@@ -35,7 +35,7 @@ public final class EditHistories {
     private final Key probe = new Key();
     private Map<Key, History> byNumber = new HashMap<>();
 
-    /** The histories from before {@link #beginAnew}. */
+    /** The histories from before {@link #setAside}. */
     private Map<Key, History> previous = Map.of();
 
     private @Nullable FieldValues values;
@@ -108,7 +108,7 @@ public final class EditHistories {
      * Sets the current histories aside, before the whole graph is encoded. That encoding takes over the histories of
      * the objects that it reaches.
      */
-    public void beginAnew() {
+    public void setAside() {
         previous = byNumber;
         byNumber = new HashMap<>();
         binaryBytes = 0;

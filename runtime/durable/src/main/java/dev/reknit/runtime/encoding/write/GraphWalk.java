@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding.write;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.state.InstanceLock;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -71,7 +72,7 @@ public final class GraphWalk {
     private static boolean mayLeadOn(Object object) {
         return object.getClass().isArray()
                 ? object instanceof Object[]
-                : !(SaveableSerializer.listener(object) instanceof StateOwner);
+                : !(InstanceLock.listenerOf(object) instanceof StateOwner);
     }
 
     private void meet(Object object) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * last comparison. Not thread-safe.
  *
  * <p>Objects are stored in insertion order, with a separate index by identity hash. They are held strongly until
- * {@link #letGo} is called: creating weak references takes time, so that is done when no call is waiting.
+ * {@link #weaken} is called: creating weak references takes time, so that is done when no call is waiting.
  */
 public final class IdentityTable {
     private static final int MIN_BITS = 4;
@@ -102,7 +102,7 @@ public final class IdentityTable {
     }
 
     /** Returns the maximum number of entries for an index of a given length. */
-    private static int most(int length) {
+    private static int maxEntries(int length) {
         return length / 4 * 3;
     }
 
@@ -149,7 +149,7 @@ public final class IdentityTable {
         int bits = Math.max(MIN_BITS, 1 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(retained, 1) - 1));
         long[] oldIndex = index;
         long[] newIndex = new long[1 << bits];
-        @Nullable Object[] newObjects = new @Nullable Object[most(newIndex.length)];
+        @Nullable Object[] newObjects = new @Nullable Object[maxEntries(newIndex.length)];
         long[] newNumbers = new long[newObjects.length];
         long[] newFingerprints = new long[newObjects.length];
         for (int i = 0; i < count; i++) {
@@ -178,7 +178,7 @@ public final class IdentityTable {
      *
      * @return whether strong references remain
      */
-    public boolean letGo(int most) {
+    public boolean weaken(int most) {
         int end = (int) Math.min(count, (long) let + most);
         while (let < end) {
             objects[let] = new Known(objects[let]);

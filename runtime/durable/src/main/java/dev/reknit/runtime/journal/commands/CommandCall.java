@@ -271,9 +271,9 @@ public final class CommandCall extends JournalGate.JournaledCall {
             UndoLog log = Objects.requireNonNull(this.log);
             Done done = journal.lastDone();
             if (journal.isOfFirstVersion()) {
-                done.lookAsFirstVersion(log, mark, hashBefore, outcome);
+                done.digestAsFirstVersion(log, mark, hashBefore, outcome);
             } else {
-                done.look(log, opened, mark, hashBefore, outcome, comparable());
+                done.digest(log, opened, mark, hashBefore, outcome, comparable());
                 if (moment != null && log.hasChangedTouchedCollection()) {
                     done.forgetCollections();
                 }
@@ -311,7 +311,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return values;
     }
 
-    private void takenBack() {
+    private void rolledBack() {
         Journal journal = Objects.requireNonNull(this.journal);
         if (journal.hash() == hashAfter) {
             journal.hash(hashBefore);
@@ -350,7 +350,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         @Override
         protected void undo(UndoLog log) {
             CommandCall call = (CommandCall) Objects.requireNonNull(log.takeReference());
-            call.takenBack();
+            call.rolledBack();
         }
 
         @Override

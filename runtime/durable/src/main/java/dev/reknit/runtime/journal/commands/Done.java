@@ -38,7 +38,7 @@ public final class Done {
      * @param outcome the hash of its result
      * @param values has the values that were put into collections; null if the written values are unknown
      */
-    void look(UndoLog log, int opened, int mark, long before, long outcome, @Nullable WrittenHash values) {
+    void digest(UndoLog log, int opened, int mark, long before, long outcome, @Nullable WrittenHash values) {
         log.digestSince(opened, mark, digests, values);
         long changes = digests.collections();
         int folded = (int) (changes ^ changes >>> Integer.SIZE);
@@ -50,7 +50,7 @@ public final class Done {
     }
 
     /** Computes the digest as the first format of the journal did. */
-    void lookAsFirstVersion(UndoLog log, int mark, long before, long outcome) {
+    void digestAsFirstVersion(UndoLog log, int mark, long before, long outcome) {
         set(Digest.mix(Digest.mix(before, log.digestSince(mark)), outcome), 0, WrittenHash.UNKNOWN);
     }
 

@@ -96,16 +96,16 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     /** Notes a key and a value before they are inserted. */
     final void note(@Nullable Object key, @Nullable Object value) {
         UndoLog.given(key, value);
-        lookAtKey(key);
-        lookAtValue(value);
+        classifyKey(key);
+        classifyValue(value);
     }
 
     final void noteKey(@Nullable Object key) {
         UndoLog.given(key);
-        lookAtKey(key);
+        classifyKey(key);
     }
 
-    private void lookAtKey(@Nullable Object key) {
+    private void classifyKey(@Nullable Object key) {
         if (key != null && key.getClass() != ownKeys) {
             boolean stable = hasStableHash(key);
             boolean copied = CopyRules.isCopied(key);
@@ -128,10 +128,10 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     final void noteValue(@Nullable Object key, @Nullable Object value) {
         UndoLog.mapped(key, value);
-        lookAtValue(value);
+        classifyValue(value);
     }
 
-    private void lookAtValue(@Nullable Object value) {
+    private void classifyValue(@Nullable Object value) {
         if (value != null && value.getClass() != ownValues) {
             if (CopyRules.isCopied(value)) {
                 foreignValues = true;

@@ -197,4 +197,10 @@ abstract class OrderedContents<K> extends SpliceSource {
             Keeper.handingOut(owner, object);
         }
     }
+
+    /** As {@link #reportWrite}, for use in the result of a successful change. Returns true. */
+    final boolean reported(@Nullable Object key, @Nullable UndoLog log) {
+        reportWrite(key, log);
+        return true;
+    }
 }

@@ -72,7 +72,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         UndoLog log = UndoLog.current();
         contents.admit(element, log);
         changing(element, log);
-        return view.add(element) && reportWrite(element, log);
+        return view.add(element) && contents.reported(element, log);
     }
 
     /**
@@ -85,17 +85,12 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         }
     }
 
-    private boolean reportWrite(@Nullable Object element, @Nullable UndoLog log) {
-        contents.reportWrite(element, log);
-        return true;
-    }
-
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
         changing((E) element, log);
-        return view.remove(element) && reportWrite(element, log);
+        return view.remove(element) && contents.reported(element, log);
     }
 
     @Override

@@ -56,14 +56,14 @@ public final class TableLength {
         return length == 0 ? USUAL : Math.abs(length);
     }
 
-    private static int most(int length) {
+    private static int maxEntries(int length) {
         return (int) (length * LOAD);
     }
 
     /** Returns the length after an insertion that brings the map to this size. */
     static int put(int length, int size) {
         int made = made(length);
-        while (size > most(made) && made < MAX_LENGTH) {
+        while (size > maxEntries(made) && made < MAX_LENGTH) {
             made <<= 1;
         }
         return made;
@@ -71,7 +71,7 @@ public final class TableLength {
 
     /** Returns whether a table holds this many entries without growing. */
     static boolean hasRoom(int length, int size) {
-        return size <= most(made(length));
+        return size <= maxEntries(made(length));
     }
 
     /** Returns the length that {@code putAll} chooses before it adds this many entries. */
@@ -83,7 +83,7 @@ public final class TableLength {
             return first(length, others, ROUNDS_UP);
         }
         int longer = length;
-        while (others > most(longer) && longer < MAX_LENGTH) {
+        while (others > maxEntries(longer) && longer < MAX_LENGTH) {
             longer <<= 1;
         }
         return longer;
@@ -132,7 +132,7 @@ public final class TableLength {
         if (expected == 0) {
             return;
         }
-        int filling = most(powerFrom(capacity(expected)) / 2) + 1;
+        int filling = maxEntries(powerFrom(capacity(expected)) / 2) + 1;
         if (collection instanceof TrackedHashMap<?, ?> map && map.table().tableLength() != UNKNOWN) {
             map.growFor(filling);
         } else if (collection instanceof TrackedHashSet<?> set

@@ -108,12 +108,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     public boolean add(E element) {
         UndoLog log = UndoLog.current();
         contents.putting(element, log);
-        return super.add(element) && reportWrite(element, log);
-    }
-
-    private boolean reportWrite(@Nullable Object element, @Nullable UndoLog log) {
-        contents.reportWrite(element, log);
-        return true;
+        return super.add(element) && contents.reported(element, log);
     }
 
     @Override
@@ -130,7 +125,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
         contents.changing((E) element, log);
-        return super.remove(element) && reportWrite(element, log);
+        return super.remove(element) && contents.reported(element, log);
     }
 
     @Override

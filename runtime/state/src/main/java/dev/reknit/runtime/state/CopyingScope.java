@@ -1,0 +1,189 @@
+package dev.reknit.runtime.state;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link LogScope} that copies the objects that cannot log their changes. They are copied into the log
+ * when the scope opens, if the receiver refers to them directly, or else on first access. It is a superclass, so that a
+ * scope remains one object.
+ */
+abstract class CopyingScope extends Scope {
+    final UndoLog log;
+    final int depth;
+
+    @Nullable
+    CheckpointPlan plan;
+
+    /** Set while the scope makes the copies that precede the call. */
+    boolean opening;
+
+    @Nullable
+    Set<Object> copied;
+
+    /** Remembers the parameters that were already searched, since a lambda gets the same ones repeatedly. */
+    @Nullable
+    Wrappers wrappers;
+
+    CopyingScope(UndoLog log, int depth) {
+        this.log = log;
+        this.depth = depth;
+    }
+
+    /** Returns the listener of the receiver's lock; null if the receiver is not durable. */
+    abstract @Nullable CommitListener listener();
+
+    /** Makes the copies that precede the call. */
+    void copyRoots(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
+        if (self instanceof Tracked tracked) {
+            tracked.reknit$reach(log);
+        }
+        if (self != null && CopyRules.isCopied(self)) {
+            Capture capture = capture(plan);
+            capture.root(self);
+            finish(capture);
+        }
+        for (int i = 0; arguments != null && i < arguments.length; i++) {
+            Object argument = arguments[i];
+            if (argument != null && (plan.arguments() ? CopyRules.isCopied(argument) : isCopiedAround(argument))) {
+                Capture capture = capture(plan);
+                capture.root(argument, plan.parameter(i));
+                finish(capture);
+            }
+        }
+    }
+
+    /**
+     * Copies the untracked state in the arguments of an atomic call. The call has locked its woven arguments, and
+     * thereby the parts of the durable arguments, so all this state can be rolled back.
+     */
+    void copyLocked(@Nullable Object self, @Nullable Object[] arguments) {
+        copyPartsOf(self, arguments);
+        for (Object each : arguments) {
+            if (each instanceof Tracked && CopyRules.isCopied(each)) {
+                copy(each);
+            }
+            copyPartsOf(each, arguments);
+        }
+    }
+
+    private void copyPartsOf(@Nullable Object object, @Nullable Object[] arguments) {
+        CommitListener owner = InstanceLock.listenerOf(object);
+        if (owner != null && owner.restoresArguments()) {
+            for (Object each : arguments) {
+                if (each != null && Wrappers.mayHoldUntracked(each)) {
+                    new Wrappers().offer(each, part -> copyIfPart(owner, part));
+                }
+            }
+        }
+    }
+
+    /** Copies a parameter, or an object that it {@linkplain Wrappers wraps}, if that is a part of the durable state. */
+    void copyParts(Object parameter) {
+        CommitListener owner = listener();
+        if (owner != null && owner.restoresArguments() && Wrappers.mayHoldUntracked(parameter)) {
+            if (wrappers == null) {
+                wrappers = new Wrappers();
+            }
+            wrappers.offer(parameter, part -> copyIfPart(owner, part));
+        }
+    }
+
+    private boolean copyIfPart(CommitListener owner, Object object) {
+        boolean isPart = owner.mayHave(object);
+        if (isPart) {
+            copy(object);
+        }
+        return isPart;
+    }
+
+    /** Copies an accessed object and its contents, except for the iterators that a running call is using. */
+    void copy(Object object) {
+        Set<Object> known = copied;
+        if (known != null && known.contains(object)) {
+            log.interim().metAgain(object);
+        } else if (opening ? !Libraries.isCopiedOnUse(object, listener()) : !(object instanceof Iterator)) {
+            Capture capture = capture(Objects.requireNonNull(plan));
+            capture.root(object);
+            finish(capture);
+        }
+    }
+
+    /** Returns whether the enclosing scope has already copied every object in a snapshot. */
+    boolean hasOuter(GraphSnapshot snapshot) {
+        Set<Object> outer = log.scope(depth - 1).copied;
+        return outer != null && snapshot.isWithin(outer);
+    }
+
+    /** Returns whether an enclosing scope has copied an object. */
+    boolean isCopiedAround(Object object) {
+        for (int i = 0; i < depth; i++) {
+            Set<Object> held = log.scope(i).copied;
+            if (held != null && held.contains(object)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean hasCopied(Object object) {
+        return copied != null && copied.contains(object);
+    }
+
+    private Capture capture(CheckpointPlan plan) {
+        Set<Object> known = copied;
+        if (known == null) {
+            known = Collections.newSetFromMap(new IdentityHashMap<>(4));
+            copied = known;
+        }
+        return new Capture(plan.layouts(), known, opening && depth == 0);
+    }
+
+    private void finish(Capture capture) {
+        GraphSnapshot snapshot = log.read(capture);
+        capture.report(Objects.requireNonNull(plan).site());
+        if (!snapshot.isEmpty()) {
+            put(snapshot);
+        }
+    }
+
+    private void put(GraphSnapshot snapshot) {
+        log.begin(1, 0);
+        log.put(snapshot);
+        log.end(SnapshotUndo.SNAPSHOT);
+    }
+
+    /**
+     * Passes the restored snapshots to the enclosing scope. They match their objects again, and the enclosing call may
+     * have obtained references to those objects meanwhile. Snapshots of tracked collections are excluded: a collection
+     * may have logged single changes before it was copied, so its snapshot is out of date. The collection requests a
+     * new copy before its next change.
+     */
+    void keep(List<GraphSnapshot> taken, Set<Object> known) {
+        CopyingScope outer = log.scope(depth - 1);
+        for (int i = taken.size() - 1; i >= 0; i--) {
+            GraphSnapshot each = taken.get(i).withoutLogged();
+            if (!each.isEmpty() && (outer.copied == null || !each.isWithin(outer.copied))) {
+                put(each);
+            }
+        }
+        known.removeIf(TrackedCollection.class::isInstance);
+        outer.take(known);
+    }
+
+    /** Merges the smaller set into the larger, so that a deep recursion does not copy the set at each level. */
+    void take(Set<Object> known) {
+        Set<Object> own = copied;
+        if (own == null || own.size() < known.size()) {
+            copied = known;
+        }
+        if (own != null) {
+            Objects.requireNonNull(copied).addAll(copied == own ? known : own);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.Ephemeral;
+import dev.reknit.Redundant;
+import dev.reknit.runtime.GuardedMethod;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+
+/**
+ * Decides which fields the traversals of this package follow. {@link DeepCopy} has its own rules, because verification
+ * shares no logic with change tracking.
+ */
+final class FollowedFields {
+    private FollowedFields() {}
+
+    /** Returns whether a field is state by its declaration. */
+    static boolean isState(Field field) {
+        return !Modifier.isStatic(field.getModifiers())
+                && !Modifier.isTransient(field.getModifiers())
+                && !field.isAnnotationPresent(Ephemeral.class)
+                && !field.isAnnotationPresent(Redundant.class)
+                && !field.getName().startsWith(GuardedMethod.BODY_PREFIX);
+    }
+
+    /** Returns whether a field is state in the objects of a class, which may be true of a library's transient field. */
+    static boolean isStateOf(Class<?> type, Field field) {
+        return isState(field) || Libraries.isTransientState(field, type);
+    }
+
+    /** Returns whether a field may refer to a mutable object, whether or not the field is state. */
+    static boolean mayLeadToPart(Field field) {
+        return !field.getType().isPrimitive() && !isValue(field.getType());
+    }
+
+    static boolean isValue(Class<?> type) {
+        return type.isEnum() || CapturableTypes.verdict(type.getName()).kind() == CapturableTypes.Kind.SHARED;
+    }
+}
