@@ -17,6 +17,8 @@ module dev.reknit.durable {
             dev.reknit.jdbc;
     exports dev.reknit.runtime.encoding;
     exports dev.reknit.runtime.encoding.bytebuddy;
+    exports dev.reknit.runtime.encoding.types to
+            dev.reknit.workflow;
     exports dev.reknit.runtime.journal;
 
     uses dev.reknit.runtime.encoding.StateCodec;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime;
 
-import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -67,9 +66,7 @@ public final class FutureInterface implements DeferredResult<Object> {
     }
 
     private static String key(Method method) {
-        return method.getName()
-                + MethodType.methodType(method.getReturnType(), method.getParameterTypes())
-                        .toMethodDescriptorString();
+        return method.getName() + GuardedMethod.descriptor(method);
     }
 
     @Override

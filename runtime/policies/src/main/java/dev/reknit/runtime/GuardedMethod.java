@@ -13,6 +13,7 @@ import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -130,7 +131,9 @@ public final class GuardedMethod implements Guarded {
         return descriptor.replaceAll("L[^;]*/", "L");
     }
 
-    private static String descriptor(Method method) {
+    /** Returns the descriptor of a method, as in a class file. */
+    @Internal
+    public static String descriptor(Method method) {
         return MethodType.methodType(method.getReturnType(), method.getParameterTypes())
                 .toMethodDescriptorString();
     }
@@ -461,7 +464,9 @@ public final class GuardedMethod implements Guarded {
         return boxed(test.getParameterTypes()[0]);
     }
 
-    private static Class<?> boxed(Class<?> type) {
+    /** Returns the box of a primitive type, and any other type itself. */
+    @Internal
+    public static Class<?> boxed(Class<?> type) {
         return MethodType.methodType(type).wrap().returnType();
     }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -215,15 +216,7 @@ public final class States {
 
     /** Returns all states of a type and its subtypes. The states of classes precede the named states. */
     public <S> List<Entry<S>> all(Class<S> type) {
-        List<Entry<S>> found = new ArrayList<>();
-        for (WeakReference<Class<?>> each : classes) {
-            Class<?> bean = each.get();
-            if (bean != null) {
-                tables().forEach(table -> collect(Optional.of(bean), table.byClass.get(bean), type, found));
-            }
-        }
-        tables().forEach(table -> collect(Optional.empty(), table.byName, type, found));
-        return found;
+        return select((key, state) -> type.isAssignableFrom(key.type) ? type.cast(state) : null);
     }
 
     /**
@@ -243,22 +236,32 @@ public final class States {
 
     /** Returns the management beans of all states. The states of classes precede the named states. */
     public List<Entry<Managed>> managed() {
-        List<Entry<Managed>> found = new ArrayList<>();
+        return select((key, state) ->
+                (state instanceof LazyBean lazy ? lazy.bean() : state) instanceof Managed managed ? managed : null);
+    }
+
+    /** Returns the results of a function for all states, except for null results. */
+    private <S> List<Entry<S>> select(BiFunction<Key, Object, @Nullable S> as) {
+        List<Entry<S>> found = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {
             Class<?> bean = each.get();
             if (bean != null) {
-                tables().forEach(table -> collectManaged(Optional.of(bean), table.byClass.get(bean), found));
+                tables().forEach(table -> collect(Optional.of(bean), table.byClass.get(bean), as, found));
             }
         }
-        tables().forEach(table -> collectManaged(Optional.empty(), table.byName, found));
+        tables().forEach(table -> collect(Optional.empty(), table.byName, as, found));
         return found;
     }
 
-    private static void collectManaged(Optional<Class<?>> bean, Map<Key, Object> states, List<Entry<Managed>> into) {
+    private static <S> void collect(
+            Optional<Class<?>> bean,
+            Map<Key, Object> states,
+            BiFunction<Key, Object, @Nullable S> as,
+            List<Entry<S>> into) {
         states.forEach((key, state) -> {
-            Object exposed = state instanceof LazyBean lazy ? lazy.bean() : state;
-            if (exposed instanceof Managed managed) {
-                into.add(new Entry<>(bean, key.name, managed));
+            S selected = as.apply(key, state);
+            if (selected != null) {
+                into.add(new Entry<>(bean, key.name, selected));
             }
         });
     }
@@ -272,14 +275,5 @@ public final class States {
             }
         }
         classes.add(new WeakReference<>(bean));
-    }
-
-    private static <S> void collect(
-            Optional<Class<?>> bean, Map<Key, Object> states, Class<S> type, List<Entry<S>> into) {
-        states.forEach((key, state) -> {
-            if (type.isAssignableFrom(key.type)) {
-                into.add(new Entry<>(bean, key.name, type.cast(state)));
-            }
-        });
     }
 }

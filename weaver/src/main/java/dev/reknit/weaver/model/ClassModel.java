@@ -64,6 +64,11 @@ public record ClassModel(
         public static final Nest ALONE = new Nest(null, List.of());
     }
 
+    /** Returns the internal name of the package, with a trailing slash unless it is empty. */
+    public String packagePrefix() {
+        return name.substring(0, name.lastIndexOf('/') + 1);
+    }
+
     /** The binary name, with dots. */
     public String binaryName() {
         return name.replace('/', '.');

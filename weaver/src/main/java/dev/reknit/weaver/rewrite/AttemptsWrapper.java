@@ -97,9 +97,7 @@ final class AttemptsWrapper {
         code.visitVarInsn(Opcodes.ALOAD, run);
         loadPassed();
         emit.loadBoxedResult(result);
-        emit.loadSelf();
-        emit.loadParameterArray();
-        emit.callRuntime(Names.GATE, "returned", RETURNED);
+        emit.callWithReceiverAndArguments(Names.GATE, "returned", RETURNED);
         code.visitVarInsn(Opcodes.ASTORE, run);
         code.visitJumpInsn(Opcodes.GOTO, decided);
 
@@ -110,9 +108,7 @@ final class AttemptsWrapper {
         code.visitVarInsn(Opcodes.ALOAD, run);
         loadPassed();
         code.visitVarInsn(Opcodes.ALOAD, result);
-        emit.loadSelf();
-        emit.loadParameterArray();
-        emit.callRuntime(Names.GATE, "failed", FAILED);
+        emit.callWithReceiverAndArguments(Names.GATE, "failed", FAILED);
         code.visitVarInsn(Opcodes.ASTORE, run);
 
         code.visitLabel(decided);
@@ -160,9 +156,7 @@ final class AttemptsWrapper {
         gate.load(code, owner);
         loadPassed();
         code.visitVarInsn(Opcodes.ALOAD, result);
-        emit.loadSelf();
-        emit.loadParameterArray();
-        emit.callRuntime(Names.GATE, "staged", STAGED);
+        emit.callWithReceiverAndArguments(Names.GATE, "staged", STAGED);
         emit.returnUnboxed();
 
         code.visitLabel(handler);
@@ -171,9 +165,7 @@ final class AttemptsWrapper {
         gate.load(code, owner);
         loadPassed();
         code.visitVarInsn(Opcodes.ALOAD, result);
-        emit.loadSelf();
-        emit.loadParameterArray();
-        emit.callRuntime(Names.GATE, "stageFailed", STAGE_FAILED);
+        emit.callWithReceiverAndArguments(Names.GATE, "stageFailed", STAGE_FAILED);
         emit.returnUnboxed();
     }
 

@@ -92,6 +92,13 @@ final class Emitter {
         code.visitMaxs(Math.max(arguments + 1, PASSED_STACK + ARRAY_STACK), nextLocal);
     }
 
+    /** Loads the receiver and an array of the parameters, and then calls a method of the runtime. */
+    void callWithReceiverAndArguments(String type, String name, String descriptor) {
+        loadSelf();
+        loadParameterArray();
+        callRuntime(type, name, descriptor);
+    }
+
     /** Calls a method of the same class and descriptor, passing on the parameters. */
     void callWithParameters(String name) {
         callOwn(name, method.descriptor(), -1);

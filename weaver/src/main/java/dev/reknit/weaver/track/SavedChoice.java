@@ -129,11 +129,7 @@ final class SavedChoice {
         return type.method("<init>", "()V")
                 .filter(each -> (each.access() & VISIBLE_TO_SUBCLASSES) != 0
                         || ((each.access() & Opcodes.ACC_PRIVATE) == 0
-                                && packageOf(type).equals(packageOf(subclass))))
+                                && type.packagePrefix().equals(subclass.packagePrefix())))
                 .isPresent();
-    }
-
-    private static String packageOf(ClassModel type) {
-        return type.name().substring(0, type.name().lastIndexOf('/') + 1);
     }
 }

@@ -1,13 +1,10 @@
 package dev.reknit.jdbc.lease;
 
+import dev.reknit.runtime.store.SharedFiles;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 
 /**
@@ -19,27 +16,13 @@ import java.util.UUID;
 public record Holder(String words, String process) {
     private static final String HERE = UUID.randomUUID().toString();
     private static final String MACHINE = machine();
-    private static final String SELF = describe();
+    private static final String SELF = SharedFiles.thisProcess();
     private static final int PARTS = 4;
 
     /** Returns a holder for one acquisition by this process. */
     public static Holder ofThisProcess() {
         String process = MACHINE + " " + ProcessHandle.current().pid() + " " + HERE + " " + UUID.randomUUID();
         return new Holder(SELF, process);
-    }
-
-    private static String describe() {
-        ProcessHandle self = ProcessHandle.current();
-        Instant started = self.info().startInstant().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.SECONDS);
-        return "process " + self.pid() + " on " + host() + ", started " + started;
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "an unnamed host";
-        }
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -45,21 +45,18 @@ final class FailureParts {
      */
     static Map<String, Field> fields(Class<?> type) {
         Map<String, Field> fields = new LinkedHashMap<>();
-        for (Class<?> each = type; each != null && !JdkFields.isPlatform(each); each = each.getSuperclass()) {
-            OpenPackages.share(each);
-            for (Field field : each.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers())
-                        && !field.isSynthetic()
-                        && !field.getName().startsWith("reknit$")
-                        && field.trySetAccessible()) {
-                    String name = field.getName();
-                    while (fields.putIfAbsent(name, field) != null) {
-                        name += "^";
-                    }
-                }
+        for (Field field : Failures.fields(type, FailureParts::isDeclaredByApplication)) {
+            String name = field.getName();
+            while (fields.putIfAbsent(name, field) != null) {
+                name += "^";
             }
         }
         return fields;
+    }
+
+    private static boolean isDeclaredByApplication(Field field) {
+        return !JdkFields.isPlatform(field.getDeclaringClass())
+                && !field.getName().startsWith("reknit$");
     }
 
     /** Returns the given classes, and those outside of the JDK that the type of a field names. */
@@ -103,7 +100,7 @@ final class FailureParts {
                 && !AutoCloseable.class.isAssignableFrom(type)
                 && !Executor.class.isAssignableFrom(type)
                 && !type.isAnnotationPresent(Checkpointed.class)
-                && !type.getPackageName().endsWith(".functors")
+                && !LibraryTypes.invokesAnyMethod(type)
                 && declared.stream()
                         .anyMatch(each -> each.isAssignableFrom(type)
                                 || each.getPackageName().equals(type.getPackageName()));

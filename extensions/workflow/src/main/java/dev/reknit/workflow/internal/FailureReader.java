@@ -1,7 +1,7 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.FormerNames;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.internal.ClassCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -58,8 +58,8 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
                 if (!FailureParts.isAllowed(type, declared)) {
                     throw new IllegalArgumentException("No field of the exception is declared as " + type.getName());
                 }
-                Object made = StateTypes.allocator(type, Object.class.getConstructor())
-                        .newInstance();
+                Object made =
+                        Instances.allocator(type, Object.class.getConstructor()).newInstance();
                 yield fill(made, (Map<?, ?>) node[2], values, declared);
             }
             case FailureParts.ARRAY -> {

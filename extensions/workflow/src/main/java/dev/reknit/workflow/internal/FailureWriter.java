@@ -4,6 +4,7 @@ import dev.reknit.Ephemeral;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Instances;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -160,7 +161,7 @@ final class FailureWriter {
                         && !object.getClass().isArray()
                         && StateTypes.codecOf(object.getClass()) == null;
         for (Field each : isPlain ? FailureParts.fields(object.getClass()).values() : List.<Field>of()) {
-            Object value = Modifier.isTransient(each.getModifiers()) ? get(each, object) : null;
+            Object value = Modifier.isTransient(each.getModifiers()) ? Instances.get(each, object) : null;
             if (value != null && (!(object instanceof Serializable) || isInMessage(value))) {
                 throw new IllegalArgumentException("a transient field");
             }
@@ -222,7 +223,7 @@ final class FailureWriter {
     private Map<String, @Nullable Object> fields(Object owner, Class<?> type, Set<Class<?>> declared) {
         Map<String, @Nullable Object> nodes = new LinkedHashMap<>();
         FailureParts.fields(type).forEach((name, field) -> {
-            Object value = get(field, owner);
+            Object value = Instances.get(field, owner);
             boolean isTransient =
                     Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class);
             if (isTransient ? isInMessage(value) : !Credentials.isOfRequest(field)) {
@@ -230,13 +231,5 @@ final class FailureWriter {
             }
         });
         return nodes;
-    }
-
-    private static @Nullable Object get(Field field, Object owner) {
-        try {
-            return field.get(owner);
-        } catch (IllegalAccessException impossible) {
-            throw new AssertionError(impossible);
-        }
     }
 }

@@ -3,12 +3,12 @@ package dev.reknit.workflow.internal;
 import dev.reknit.runtime.OpenPackages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,22 +46,24 @@ final class Failures {
 
     /** Returns the accessible instance fields of a class and its superclasses outside of the JDK. */
     static List<Field> fields(Class<?> type) {
+        return fields(type, each -> !Modifier.isTransient(each.getModifiers()));
+    }
+
+    /** Returns the accessible instance fields of a class and its superclasses that match a filter. */
+    static List<Field> fields(Class<?> type, Predicate<Field> filter) {
         List<Field> fields = new ArrayList<>();
         for (Class<?> each = type; each != null && !each.getName().startsWith("java."); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                if (!Modifier.isStatic(field.getModifiers())
                         && !field.isSynthetic()
+                        && filter.test(field)
                         && field.trySetAccessible()) {
                     fields.add(field);
                 }
             }
         }
         return fields;
-    }
-
-    static Class<?> boxed(Class<?> type) {
-        return MethodType.methodType(type).wrap().returnType();
     }
 
     static @Nullable Object zero(Class<?> type) {

@@ -5,6 +5,7 @@ import dev.reknit.Ephemeral;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Instances;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
@@ -175,11 +176,7 @@ record Fingerprint(long value, int classes, int fields) {
             int names = 0;
             for (Field each : FIELDS.get(value.getClass())) {
                 names += each.getName().hashCode();
-                try {
-                    sum += mix(each.getName().hashCode(), hash(each.get(value), depth));
-                } catch (IllegalAccessException impossible) {
-                    throw new AssertionError(impossible);
-                }
+                sum += mix(each.getName().hashCode(), hash(Instances.get(each, value), depth));
             }
             classes.put(value.getClass().getName(), names);
             return sum;

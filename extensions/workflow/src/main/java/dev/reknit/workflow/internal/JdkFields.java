@@ -1,6 +1,6 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Instances;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -94,7 +94,7 @@ final class JdkFields implements ObjectStreamConstants {
             // The class reads a serialized form of its own, or jdk.serialFilter rejects it.
         }
         Throwable made =
-                (Throwable) StateTypes.allocator(type, Throwable.class.getConstructor(String.class, Throwable.class))
+                (Throwable) Instances.allocator(type, Throwable.class.getConstructor(String.class, Throwable.class))
                         .newInstance(fields.get(MESSAGE), fields.get(CAUSE));
         if (fields.get(TRACE) instanceof StackTraceElement[] trace) {
             made.setStackTrace(trace);

@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.workflow.StepFailedException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -85,7 +86,7 @@ final class LegacyFailures {
 
     private static @Nullable Object take(Class<?> type, List<@Nullable Object> candidates) {
         for (int i = 0; i < candidates.size(); i++) {
-            if (Failures.boxed(type).isInstance(candidates.get(i))) {
+            if (GuardedMethod.boxed(type).isInstance(candidates.get(i))) {
                 return candidates.remove(i);
             }
         }

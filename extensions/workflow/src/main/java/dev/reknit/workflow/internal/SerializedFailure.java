@@ -53,26 +53,13 @@ final class SerializedFailure {
      */
     private record MessagePart(Object owner, String field, String text) implements Serializable {
         void restore() throws IllegalAccessException {
-            for (Field each : transientStrings(owner.getClass())) {
-                if (each.getName().equals(field) && each.get(owner) == null) {
+            for (Field each : FailureParts.fields(owner.getClass()).values()) {
+                boolean isTransientString = each.getType() == String.class && Modifier.isTransient(each.getModifiers());
+                if (isTransientString && each.getName().equals(field) && each.get(owner) == null) {
                     each.set(owner, text);
                 }
             }
         }
-    }
-
-    private static List<Field> transientStrings(Class<?> type) {
-        List<Field> fields = new ArrayList<>();
-        for (Class<?> each = type; each != null && !JdkFields.isPlatform(each); each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (field.getType() == String.class
-                        && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == Modifier.TRANSIENT
-                        && field.trySetAccessible()) {
-                    fields.add(field);
-                }
-            }
-        }
-        return fields;
     }
 
     /** Replaces a value in the serialized stream by its bytes in Reknit's encoding. */

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.internal.DurableAttempts;
@@ -368,7 +369,7 @@ final class StepCall implements DurableAttempts {
             Class<?> type = operation.method.getReturnType();
             return record.kind() == Kind.UNSAVED || type == void.class
                     ? value
-                    : Failures.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
+                    : GuardedMethod.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
         } catch (RuntimeException unreadable) {
             throw execution.misfit("the outcome of " + operation.stepName() + " cannot be read", unreadable);
         }

@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.RunStore.Message;
@@ -136,7 +137,7 @@ final class Waits {
     @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.
     private <T> @Nullable T decode(StoredRecord record, Class<T> type, Values values) {
         try {
-            return (T) Failures.boxed(type).cast(values.decode(record.payload(), ID_BYTES));
+            return (T) GuardedMethod.boxed(type).cast(values.decode(record.payload(), ID_BYTES));
         } catch (RuntimeException unreadable) {
             throw execution.misfit("the " + record.name() + " is not a " + type.getName(), unreadable);
         }

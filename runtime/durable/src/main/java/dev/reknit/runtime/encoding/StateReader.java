@@ -17,7 +17,6 @@ import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SupersededValues;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.internal.Internal;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
@@ -491,11 +490,5 @@ public final class StateReader extends ByteInput {
                 graph.stored().scan().skip(type.fields().get(i).letter(), this, null);
             }
         }
-    }
-
-    @Internal
-    public ByteBuffer buffer() {
-        int size = left();
-        return ByteBuffer.wrap(bytes, skip(size), size).slice();
     }
 }

@@ -16,7 +16,6 @@ import dev.reknit.runtime.encoding.types.ConstantSerializer;
 import dev.reknit.runtime.encoding.types.DeclaredTypes;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
-import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.OwnerSerializer;
@@ -24,7 +23,6 @@ import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
-import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -181,12 +179,6 @@ public final class StateTypes {
     /** Returns the codec that saves a class; null if there is none. */
     public static @Nullable StateCodec<?> codecOf(Class<?> type) {
         return Codecs.of(type) instanceof CodecSerializer<?> serializer ? serializer.codec : null;
-    }
-
-    /** Returns a constructor that allocates an object of a class, and runs only the given constructor of a superclass. */
-    @Internal
-    public static Constructor<?> allocator(Class<?> type, Constructor<?> inherited) {
-        return Instances.allocator(type, inherited);
     }
 
     @Internal

@@ -5,7 +5,6 @@ import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.state.CheckpointGate;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -85,9 +84,7 @@ public final class JournaledMethods {
     }
 
     private static String signature(Method method) {
-        return method.getName()
-                + MethodType.methodType(method.getReturnType(), method.getParameterTypes())
-                        .toMethodDescriptorString();
+        return method.getName() + GuardedMethod.descriptor(method);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.reknit.runtime.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;
@@ -9,15 +10,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a class file the methods and fields that each method uses. The class file layout is defined in the JVM
- * specification, chapters 4 and 6. The runtime rather than the weaver reads the file, because pool members, lambdas, the
- * helper methods of workflows and classes under an aspect are not woven.
+ * Reads from a class file the methods and fields that each method uses, and the attributes of annotations. The class
+ * file layout is defined in the JVM specification, chapters 4 and 6. The runtime rather than the weaver reads the file,
+ * because pool members, lambdas, the helper methods of workflows and classes under an aspect are not woven.
  */
 public final class ClassCode {
     private static final int GETSTATIC = 178;
@@ -74,6 +77,7 @@ public final class ClassCode {
     /** For each method, the offsets of the instructions whose errors a handler or a {@code finally} block sees. */
     private final Map<String, BitSet> handled = new HashMap<>();
 
+    private final Map<String, Set<String>> annotations = new HashMap<>();
     private final List<List<Integer>> bootstrapArguments = new ArrayList<>();
 
     private ClassCode(byte[] file) {
@@ -106,10 +110,20 @@ public final class ClassCode {
                 .toList();
     }
 
+    /**
+     * Returns the attributes that each annotation sets explicitly, by the name and descriptor of the annotated member,
+     * followed by the annotation's descriptor. For an annotation on the class, the member is empty.
+     *
+     * @throws FileNotFoundException if the class has no class file
+     */
+    public static Map<String, Set<String>> annotationAttributes(Class<?> type) throws IOException {
+        return read(type).annotations;
+    }
+
     private static ClassCode read(Class<?> type) throws IOException {
         try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
             if (file == null) {
-                throw new IOException("no class file of " + type.getName());
+                throw new FileNotFoundException("no class file of " + type.getName());
             }
             return new ClassCode(file.readAllBytes()).read();
         } catch (IndexOutOfBoundsException malformed) {
@@ -175,6 +189,10 @@ public final class ClassCode {
                 int handlers = next();
                 handled.put(member, readHandlers(handlers));
                 in.skipNBytes(length - 10L - instructions.length - 8L * handlers);
+            } else if (name.equals("RuntimeVisibleAnnotations")) {
+                for (int count = next(); count > 0; count--) {
+                    annotations.put(member + string(next()), pairs());
+                }
             } else if (name.equals("BootstrapMethods")) {
                 readBootstrapMethods();
             } else {
@@ -195,6 +213,29 @@ public final class ClassCode {
             }
         }
         return offsets;
+    }
+
+    private Set<String> pairs() throws IOException {
+        Set<String> names = new HashSet<>();
+        for (int left = next(); left > 0; left--) {
+            names.add(string(next()));
+            skipValue();
+        }
+        return names;
+    }
+
+    private void skipValue() throws IOException {
+        int tag = in.readUnsignedByte();
+        int operand = next();
+        if (tag == 'e') {
+            in.skipNBytes(2);
+        } else if (tag == '@') {
+            pairs();
+        } else if (tag == '[') {
+            for (int i = 0; i < operand; i++) {
+                skipValue();
+            }
+        }
     }
 
     private void readBootstrapMethods() throws IOException {

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.StandInScope;
 import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 
 /**
@@ -17,8 +17,7 @@ public final class AlternateScope implements StandInScope {
 
     @Override
     public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker standIn) {
-        String descriptor = MethodType.methodType(method.getReturnType(), method.getParameterTypes())
-                .toMethodDescriptorString();
+        String descriptor = GuardedMethod.descriptor(method);
         CheckpointGate gate = CheckpointGate.of(lookup, method.getName(), descriptor);
         return (self, arguments) -> {
             CommitListener listener =

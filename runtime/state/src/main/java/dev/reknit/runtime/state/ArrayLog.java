@@ -234,12 +234,20 @@ public final class ArrayLog {
         }
     }
 
-    private static boolean isCopiedAround(UndoLog log, LogScope ending) {
-        Object array = Objects.requireNonNull(log.takeReference());
-        return log.arrays().handOver(array, ending.outerEpoch());
+    /** An entry whose last reference is the array. */
+    private abstract static class ArrayUndo extends Undo {
+        @Override
+        boolean isNeedless(UndoLog log, LogScope ending) {
+            return log.arrays().handOver(Objects.requireNonNull(log.takeReference()), ending.outerEpoch());
+        }
+
+        @Override
+        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
+            return last;
+        }
     }
 
-    private static final class ElementUndo extends Undo {
+    private static final class ElementUndo extends ArrayUndo {
         @Override
         protected void undo(UndoLog log) {
             int index = (int) log.takeNumber();
@@ -254,37 +262,17 @@ public final class ArrayLog {
         }
 
         @Override
-        boolean isNeedless(UndoLog log, LogScope ending) {
-            return isCopiedAround(log, ending);
-        }
-
-        @Override
-        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return last;
-        }
-
-        @Override
         public String toString() {
             return "an element of an array";
         }
     }
 
-    private static final class WholeUndo extends Undo {
+    private static final class WholeUndo extends ArrayUndo {
         @Override
         protected void undo(UndoLog log) {
             Object array = Objects.requireNonNull(log.takeReference());
             Object copy = Objects.requireNonNull(log.takeReference());
             System.arraycopy(copy, 0, array, 0, Array.getLength(copy));
-        }
-
-        @Override
-        boolean isNeedless(UndoLog log, LogScope ending) {
-            return isCopiedAround(log, ending);
-        }
-
-        @Override
-        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return last;
         }
 
         @Override

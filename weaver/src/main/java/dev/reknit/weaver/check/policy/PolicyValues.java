@@ -5,6 +5,8 @@ import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import java.time.temporal.ChronoUnit;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Exposes an annotation's values to {@link UnreachedDurations}. */
 public record PolicyValues(Subject at) implements UnreachedDurations.Values {
@@ -31,5 +33,16 @@ public record PolicyValues(Subject at) implements UnreachedDurations.Values {
     @Override
     public boolean isForTimeouts(String on, String except) {
         return new FailureLists(at, new Problems(), on, except).mayApplyTo("dev/reknit/TimeoutException");
+    }
+
+    /** Warns of the other written attributes, because the value 0 of one attribute switches the policy off. */
+    static void warnOfUnused(Subject subject, Problems problems, String attribute, String meaning, String remedy) {
+        Set<String> others =
+                new TreeSet<>(subject.annotation().written().values().keySet());
+        others.remove(attribute);
+        if (!others.isEmpty()) {
+            String unused = ", so these have no effect: " + String.join(", ", others);
+            problems.warning(subject, attribute, 0, "means that " + meaning + unused + "; " + remedy);
+        }
     }
 }

@@ -17,7 +17,6 @@ import dev.reknit.weaver.model.MethodModel;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Validates uses of {@link Retry}. */
 public final class RetryCheck implements Check {
@@ -42,7 +41,8 @@ public final class RetryCheck implements Check {
             return;
         }
         if (retry.number("maxRetries") == 0) {
-            warnOfNoRetry(subject.declaration(), problems);
+            PolicyValues.warnOfUnused(
+                    subject.declaration(), problems, "maxRetries", "no retry is made", "raise it, or remove @Retry");
         } else {
             warnOfNoEffect(subject.declaration(), problems);
             warnOfWrites(subject, problems);
@@ -63,20 +63,6 @@ public final class RetryCheck implements Check {
                 retry.real("factor"),
                 retry.number("maxDelay"),
                 new BudgetNumbers(retry.real("budgetRatio"), retry.real("budgetFloor")));
-    }
-
-    private static void warnOfNoRetry(Subject subject, Problems problems) {
-        Set<String> others =
-                new TreeSet<>(subject.annotation().written().values().keySet());
-        others.remove("maxRetries");
-        if (!others.isEmpty()) {
-            problems.warning(
-                    subject,
-                    "maxRetries",
-                    0,
-                    "means that no retry is made, so these have no effect: " + String.join(", ", others)
-                            + "; raise it, or remove @Retry");
-        }
     }
 
     private static void warnOfNoEffect(Subject subject, Problems problems) {

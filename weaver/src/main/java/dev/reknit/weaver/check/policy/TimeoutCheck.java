@@ -10,8 +10,6 @@ import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.MethodModel;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /** Validates uses of {@link dev.reknit.Timeout}. */
@@ -36,7 +34,8 @@ public final class TimeoutCheck implements Check {
                     "has no effect unless a blocking method has mode = ABANDON or DETACH; set the mode, or remove it");
         }
         if (timeout.number("value") == 0) {
-            warnOfNoLimit(subject.declaration(), problems);
+            PolicyValues.warnOfUnused(
+                    subject.declaration(), problems, "value", "there is no limit", "set a limit, or remove @Timeout");
         } else if (!timeout.constant("mode").equals("INTERRUPT")) {
             checkOtherThread(subject, problems);
         } else if (blocking) {
@@ -45,20 +44,6 @@ public final class TimeoutCheck implements Check {
                             subject,
                             "interrupts the thread when the time is up, which closes the channel in " + field
                                     + " for all who use it; write mode = DETACH, or open a channel for each call"));
-        }
-    }
-
-    private static void warnOfNoLimit(Subject subject, Problems problems) {
-        Set<String> others =
-                new TreeSet<>(subject.annotation().written().values().keySet());
-        others.remove("value");
-        if (!others.isEmpty()) {
-            problems.warning(
-                    subject,
-                    "value",
-                    0,
-                    "means that there is no limit, so these have no effect: " + String.join(", ", others)
-                            + "; set a limit, or remove @Timeout");
         }
     }
 

@@ -212,11 +212,7 @@ public final class RecordedMethods {
     private boolean isVisible(ClassModel owner, MethodModel method) {
         return method.has(Opcodes.ACC_PUBLIC)
                 || method.has(Opcodes.ACC_PROTECTED)
-                || packageOf(owner).equals(packageOf(type));
-    }
-
-    private static String packageOf(ClassModel type) {
-        return type.name().substring(0, type.name().lastIndexOf('/') + 1);
+                || owner.packagePrefix().equals(type.packagePrefix());
     }
 
     private static boolean isVirtual(MethodModel method) {

@@ -186,7 +186,6 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     /** Collects the changes of a journaled call that is about to commit, whose entries begin at {@code from}. */
     public void collect(UndoLog log, int from) {
-        assert object().isLocked();
         calls.read(CallChanges.Source.ORDINARY, log, from);
         // Verify the record first, because that takes the fingerprints that are compared next.
         verifications.verifyRecord(pending.found);

@@ -60,7 +60,6 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     /** Notes that a call has changed the object. The caller holds its lock. */
     public void changedByCall() {
-        assert object.isLocked();
         boolean isUnlogged = journal.forCheckpoint().pending().hasUnlogged();
         if (isUnlogged) {
             object.measures().changed();

@@ -127,7 +127,6 @@ public final class CommandJournal extends CallJournal {
 
     @Override
     public boolean callEnded(UndoLog log, int from, boolean settled) {
-        assert object().isLocked();
         UnsavedState state = unsaved();
         boolean journaled = entries != count();
         entries = count();

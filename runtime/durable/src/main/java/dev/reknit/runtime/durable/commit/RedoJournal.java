@@ -104,7 +104,6 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     public boolean callEnded(UndoLog log, int from, boolean settled) {
-        assert object().isLocked();
         if (log.isCommitted()) {
             return lastCallChanged;
         }

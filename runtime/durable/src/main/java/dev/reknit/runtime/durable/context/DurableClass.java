@@ -6,7 +6,7 @@ import dev.reknit.OnDivergence;
 import dev.reknit.Recover;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.types.OwnerSerializer;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.journal.JournaledMethods;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -137,13 +137,13 @@ public record DurableClass(
     }
 
     private static @Nullable MethodHandle key(MethodHandles.Lookup lookup) {
-        Field field = OwnerSerializer.keyField(lookup.lookupClass());
+        Field field = SaveableSerializer.keyField(lookup.lookupClass());
         return field == null ? null : reader(field, lookup);
     }
 
     /** Returns the type of a class's key, or null if it has none. */
     public static @Nullable Class<?> keyType(Class<?> type) {
-        Field field = OwnerSerializer.keyField(type);
+        Field field = SaveableSerializer.keyField(type);
         return field == null ? null : field.getType();
     }
 

@@ -277,7 +277,6 @@ public final class ObjectContext {
 
     /** Notes that a call has ended within a call on another object, which can still roll it back. */
     public void endedUnsettled(boolean hasCompensation) {
-        assert isLocked();
         uncompensated = hasUncompensatedChanges() || !hasCompensation;
         unsettled.incrementAndGet();
     }

@@ -47,7 +47,7 @@ public final class PastState {
         if (number == 1) {
             header = CheckpointHeader.read(data);
         } else {
-            add(type, copy(data));
+            add(type, JournalRecord.bytes(data));
         }
     }
 
@@ -77,7 +77,7 @@ public final class PastState {
         long position = record.position();
         if (!(record instanceof JournalRecord.CheckpointPart part)) {
             if (position > recipe.position() && position <= recipe.last()) {
-                commands.add(new Command(position, type, ByteBuffer.wrap(copy(data))));
+                commands.add(new Command(position, type, ByteBuffer.wrap(JournalRecord.bytes(data))));
             }
         } else if (!ahead.isEmpty() && position >= ahead.element().first()) {
             LoggedState whole = parts.add(part);
@@ -106,12 +106,6 @@ public final class PastState {
 
     private void add(int type, byte[] bytes) {
         values.add(new Value(type, bytes));
-    }
-
-    private static byte[] copy(ByteBuffer data) {
-        byte[] bytes = new byte[data.remaining()];
-        data.get(data.position(), bytes);
-        return bytes;
     }
 
     public ObjectHistory object() {

@@ -126,6 +126,7 @@ final class CallListener implements JournalOwner, CommitTarget {
 
     @Override
     public void committed(UndoLog log, int from, boolean settled) {
+        assert context.isLocked();
         if (!settled) {
             context.endedUnsettled(log.isCommitted());
         }

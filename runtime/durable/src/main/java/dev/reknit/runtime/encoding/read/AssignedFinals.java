@@ -71,11 +71,7 @@ final class AssignedFinals {
         StoredClass type = graph.stored().typeOf(slot);
         StateReader in = new StateReader(graph);
         in.enter(saved.bytes, saved.at, saved.end, -1);
-        int[] places = new int[type.fields().size()];
-        for (int i = 0; i < places.length; i++) {
-            places[i] = in.at;
-            graph.stored().scan().skip(type.fields().get(i).letter(), in, null);
-        }
+        int[] places = graph.stored().scan().offsets(type.descriptor, in);
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         for (int place = 0; place < (mapping == null ? type.finals : mapping.finals()); place++) {
             int source = mapping == null ? place : mapping.sources()[place];

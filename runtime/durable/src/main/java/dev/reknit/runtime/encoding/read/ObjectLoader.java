@@ -26,7 +26,6 @@ import dev.reknit.runtime.encoding.types.CopiedComponent;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.GeneratedSubclassSerializer;
-import dev.reknit.runtime.encoding.types.OwnerSerializer;
 import dev.reknit.runtime.encoding.types.ReadContext;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
@@ -407,7 +406,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Resolves an embedded copy of a durable object to the live object, using the key stored in the copy. */
     private Object owner(int slot, StoredClass type, Class<?> declared) {
-        Field keyField = OwnerSerializer.keyField(declared);
+        Field keyField = SaveableSerializer.keyField(declared);
         Object key = null;
         StateReader.Place place = enter(slot, -1);
         for (Shape.Field each : type.fields()) {

@@ -49,7 +49,7 @@ public final class Primitives {
         if (left % size != 0 || count > Array.getLength(array) - index) {
             throw from.damaged(left + " bytes for " + (Array.getLength(array) - index) + " elements of an array");
         }
-        ByteBuffer bytes = from.buffer();
+        ByteBuffer bytes = ByteBuffer.wrap(from.bytes, from.skip(left), left).slice();
         if (array instanceof byte[] some) {
             bytes.get(some, index, count);
         } else if (array instanceof long[] some) {

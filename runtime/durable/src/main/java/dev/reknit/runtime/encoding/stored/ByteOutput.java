@@ -1,17 +1,10 @@
 package dev.reknit.runtime.encoding.stored;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A growing array of bytes, to which numbers and strings are written as {@link ByteInput} reads them. Not thread-safe. */
 public class ByteOutput {
-    private static final VarHandle SHORTS = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-
     private static final int MAX_NUMBER_BYTES = 9;
 
     private byte[] bytes = new byte[64];
@@ -36,7 +29,7 @@ public class ByteOutput {
 
     public void putShort(short value) {
         ensure(Short.BYTES);
-        SHORTS.set(bytes, at, value);
+        ByteInput.SHORTS.set(bytes, at, value);
         at += Short.BYTES;
     }
 
@@ -54,13 +47,13 @@ public class ByteOutput {
 
     public void putFloat(float value) {
         ensure(Integer.BYTES);
-        INTS.set(bytes, at, Float.floatToRawIntBits(value));
+        ByteInput.INTS.set(bytes, at, Float.floatToRawIntBits(value));
         at += Integer.BYTES;
     }
 
     public void putDouble(double value) {
         ensure(Long.BYTES);
-        LONGS.set(bytes, at, Double.doubleToRawLongBits(value));
+        ByteInput.LONGS.set(bytes, at, Double.doubleToRawLongBits(value));
         at += Long.BYTES;
     }
 
@@ -172,7 +165,7 @@ public class ByteOutput {
         bytes[at++] = Tag.WIDE;
         putNumber(length);
         for (int i = 0; i < length; i++) {
-            SHORTS.set(bytes, at + i * 2, (short) text.charAt(i));
+            ByteInput.SHORTS.set(bytes, at + i * 2, (short) text.charAt(i));
         }
         at += length * 2;
     }

@@ -107,6 +107,18 @@ public final class Scan {
         }
     }
 
+    /** Returns the offset of each field, followed by the offset after the last. Does not advance the input. */
+    public int[] offsets(Descriptor type, ByteInput in) {
+        int[] offsets = new int[type.fields().size() + 1];
+        offsets[0] = in.at;
+        for (int i = 1; i < offsets.length; i++) {
+            skip(type.fields().get(i - 1).letter(), in, null);
+            offsets[i] = in.at;
+        }
+        in.at = offsets[0];
+        return offsets;
+    }
+
     /** Skips the contents, up to the end of the input. */
     void contents(Descriptor type, ByteInput in, @Nullable LongConsumer numbers) {
         if (type.contents().size > 0 || type.contents() == Contents.NONE) {

@@ -36,16 +36,9 @@ public final class ArraySerializer extends Serializer {
     }
 
     private static String nameInStore(Class<?> type) {
-        return Modifiers.isOpen(type)
+        return type.isInterface() || type == Object.class
                 ? type.getName()
                 : Serializers.of(type).descriptor().name();
-    }
-
-    /** Identifies the types that have no serializer of their own. */
-    private static final class Modifiers {
-        static boolean isOpen(Class<?> type) {
-            return type.isInterface() || type == Object.class;
-        }
     }
 
     private static Contents contents(Class<?> component) {

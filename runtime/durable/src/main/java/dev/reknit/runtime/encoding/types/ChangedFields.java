@@ -25,14 +25,7 @@ public final class ChangedFields {
     public ChangedFields(StoredClass type, FieldMapping mapping, StateReader in, Scan scan) {
         this.type = type;
         this.mapping = mapping;
-        int from = in.at;
-        places = new int[type.fields().size() + 1];
-        for (int i = 0; i < places.length - 1; i++) {
-            places[i] = in.at;
-            scan.skip(type.fields().get(i).letter(), in, null);
-        }
-        places[places.length - 1] = in.at;
-        in.at = from;
+        places = scan.offsets(type.descriptor, in);
     }
 
     /** Returns the value for the next current field, converted to its type; null if none was stored. */

@@ -106,8 +106,7 @@ public final class LibraryTypes {
         if (name.startsWith("com.google.common.cache.") || name.startsWith("com.github.benmanes.caffeine.")) {
             return "which is a cache, whose serialized form omits the entries";
         }
-        // Deserializing objects of these classes can invoke any method.
-        if (type.getPackageName().endsWith(".functors") || type.isSynthetic() || type.isHidden()) {
+        if (invokesAnyMethod(type) || type.isSynthetic() || type.isHidden()) {
             return "which is code";
         }
         if (!CapturableTypes.isData(type)) {
@@ -120,6 +119,11 @@ public final class LibraryTypes {
         return base == null || CapturableTypes.holdsNothing(base.getName())
                 ? null
                 : "which extends " + base.getName() + " and inherits its state";
+    }
+
+    /** Returns whether restoring an object of a class can invoke any method, so that no stored data may name it. */
+    public static boolean invokesAnyMethod(Class<?> type) {
+        return type.getPackageName().endsWith(".functors");
     }
 
     /**

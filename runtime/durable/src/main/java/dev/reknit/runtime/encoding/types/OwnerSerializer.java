@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.Key;
 import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
@@ -9,9 +8,7 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.state.InstanceLock;
-import java.lang.reflect.Field;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Writes a reference to another durable object, as its class and its key. */
 public final class OwnerSerializer extends Serializer {
@@ -32,18 +29,6 @@ public final class OwnerSerializer extends Serializer {
 
     public static Serializer of(Class<?> type) {
         return FORMS.get(type);
-    }
-
-    /** Returns the {@link Key} field, or null if there is none. */
-    public static @Nullable Field keyField(Class<?> type) {
-        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (field.isAnnotationPresent(Key.class)) {
-                    return field;
-                }
-            }
-        }
-        return null;
     }
 
     @Override

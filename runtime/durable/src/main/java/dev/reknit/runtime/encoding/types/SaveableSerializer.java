@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Key;
 import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateOwner;
@@ -72,6 +73,18 @@ public final class SaveableSerializer extends Serializer {
     /** Returns whether the value of a final field of a durable object is a bean or a lock, and so is not saved. */
     public static boolean isSupplied(Object value) {
         return value.getClass() == Object.class || isInjected(value);
+    }
+
+    /** Returns the {@link Key} field, or null if there is none. */
+    public static @Nullable Field keyField(Class<?> type) {
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (field.isAnnotationPresent(Key.class)) {
+                    return field;
+                }
+            }
+        }
+        return null;
     }
 
     static Serializer of(Class<?> type) {

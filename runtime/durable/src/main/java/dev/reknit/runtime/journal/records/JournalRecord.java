@@ -297,7 +297,8 @@ public sealed interface JournalRecord {
     /** A record that does not concern objects. It was written by another part of the runtime, or by a later version. */
     record Other(long position, int type) implements JournalRecord {}
 
-    private static byte[] bytes(ByteBuffer data) {
+    /** Returns a copy of the remaining bytes, and does not advance the buffer. */
+    static byte[] bytes(ByteBuffer data) {
         byte[] bytes = new byte[data.remaining()];
         data.get(data.position(), bytes);
         return bytes;
