@@ -48,6 +48,9 @@ public @interface Fallback {
      * <p>Overloads that take the parameters are preferred: first the overload with the most specific matching failure
      * type, then the overload without a failure parameter. Overloads that take only the failure are considered last. A
      * failure that matches no overload reaches the caller.
+     *
+     * <p>In a Spring bean, the method gets the advice that a call through the bean's proxy gets, such as its
+     * transaction. A private, static or final method gets none.
      */
     String fallbackMethod() default "";
 

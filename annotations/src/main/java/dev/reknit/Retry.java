@@ -143,4 +143,10 @@ public @interface Retry {
      * {@code dev.reknit.runtime.CurrentAttempt}. Each call then looks up a thread local twice.
      */
     boolean exposeAttempt() default false;
+
+    /**
+     * The name of this retry in exported meters; empty for none. With the setting {@code reknit/compatibility}, it also
+     * selects the settings of that name. Methods with the same name share no state. Example: {@code name = "inventory"}.
+     */
+    String name() default "";
 }

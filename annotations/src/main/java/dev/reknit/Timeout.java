@@ -60,4 +60,10 @@ public @interface Timeout {
      * timeout.
      */
     Class<? extends Executor> executor() default Executor.class;
+
+    /**
+     * The name of this timeout in exported meters; empty for none. With the setting {@code reknit/compatibility}, it also
+     * selects the settings of that name. Methods with the same name share no state. Example: {@code name = "inventory"}.
+     */
+    String name() default "";
 }

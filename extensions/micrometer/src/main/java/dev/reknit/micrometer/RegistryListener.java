@@ -44,7 +44,10 @@ final class RegistryListener implements MeterListener {
 
     private io.micrometer.core.instrument.Meter register(Meter meter) {
         MeterType type = meter.type();
-        Tags all = tags;
+        // Prometheus needs the same tags on all meters of a name, and treats an empty one as absent. A tag of the
+        // application replaces this one.
+        String name = meter.policyName();
+        Tags all = name == null ? tags : Tags.of("name", name).and(tags);
         for (Map.Entry<String, String> each : meter.tags().entrySet()) {
             all = all.and(each.getKey(), each.getValue());
         }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 @ReknitTest
 class ReknitMetersTest {
-    private static final String METHOD = "method=\"" + ReknitMetersTest.class.getName() + ".fetch\"";
+    private static final String METHOD = "method=\"" + ReknitMetersTest.class.getName() + ".fetch\",name=\"\"";
 
     private final Guard fetch = Guard.of(
             "fetch",
@@ -96,6 +96,38 @@ class ReknitMetersTest {
                 .takeSnapshot()
                 .percentileValues()[0];
         assertThat(Duration.ofNanos((long) half.value())).isBetween(Duration.ofMillis(19), Duration.ofMillis(21));
+    }
+
+    @Test
+    void namedPolicies_areFoundByName_besideUnnamedOnes() throws Exception {
+        PrometheusMeterRegistry registry = bound(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+        fetch.run(() -> {});
+        Guard.of(
+                        "count",
+                        policy(Retry.class).with(Retry::name, "again"),
+                        policy(CircuitBreaker.class).with(CircuitBreaker::name, "stock"))
+                .run(() -> {});
+
+        String count = "method=\"" + ReknitMetersTest.class.getName() + ".count\"";
+        assertThat(registry.scrape())
+                .contains(
+                        "ft_circuitbreaker_state_current{" + count + ",name=\"stock\",state=\"closed\"} 1.0",
+                        "ft_circuitbreaker_calls_total{circuitBreakerResult=\"success\"," + count
+                                + ",name=\"stock\"} 1.0",
+                        "ft_retry_retries_total{" + count + ",name=\"again\"} 0.0",
+                        "ft_circuitbreaker_state_current{" + METHOD + ",state=\"closed\"} 1.0");
+    }
+
+    @Test
+    void nameChanges_metersFollow() throws Exception {
+        SimpleMeterRegistry registry = bound(new SimpleMeterRegistry());
+        fetch.run(() -> {});
+        Environment.current().configuration().set("CircuitBreaker/name", "stock");
+        fetch.run(() -> {});
+
+        assertThat(registry.get("ft.circuitbreaker.opened.total").meters())
+                .extracting(each -> each.getId().getTag("name"))
+                .containsExactly("stock");
     }
 
     @Test

@@ -40,6 +40,10 @@ final class Instruments implements MeterListener {
     public void added(Meter meter) {
         AttributesBuilder attributes = Attributes.builder();
         meter.tags().forEach(attributes::put);
+        String name = meter.policyName();
+        if (name != null && !name.isEmpty()) {
+            attributes.put("name", name);
+        }
         byType.computeIfAbsent(meter.type(), this::create).put(meter, attributes.build());
     }
 

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.Guarded.Answer;
+import dev.reknit.runtime.internal.ContainerProxies;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -94,11 +95,29 @@ final class FallbackMethods {
             throw new IllegalArgumentException(attribute + " = \"" + fallback.getName() + "\" on " + guarded.site()
                     + ": must be static, since the method is");
         }
-        Invoker target = guarded.invoker(fallback);
+        Invoker target = withAdvice(guarded, fallback);
         Invoker direct = dropped == 0
                 ? target
                 : (self, given) -> target.invoke(self, Arrays.copyOfRange(given, dropped, given.length));
         return suspends ? withContinuationLast(direct, DeferredResults.isSuspend(fallback)) : direct;
+    }
+
+    /** Returns an invoker that calls a fallback through the container's proxy of the receiver, if there is one. */
+    private static Invoker withAdvice(GuardedMethod guarded, Method fallback) {
+        Invoker plain = guarded.invoker(fallback);
+        if (Modifier.isPrivate(fallback.getModifiers()) || Modifier.isStatic(fallback.getModifiers())) {
+            return plain;
+        }
+        return (self, arguments) -> {
+            for (ContainerProxies each : ContainerProxies.OPEN) {
+                ContainerProxies.Advised advised = self == null ? null : each.advised(self, fallback);
+                if (advised != null) {
+                    Invoker ofProxy = advised.method().equals(fallback) ? plain : guarded.invoker(advised.method());
+                    return ofProxy.invoke(advised.proxy(), arguments);
+                }
+            }
+            return plain.invoke(self, arguments);
+        };
     }
 
     private Class<?>[] inSource(Method method, Class<?>[] compiled) {

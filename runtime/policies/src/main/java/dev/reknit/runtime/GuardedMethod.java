@@ -299,6 +299,17 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
+    /** Returns a policy as an environment configures it; null if it is absent, or the method has no valid plan. */
+    public <A extends Annotation> @Nullable A configured(Class<A> policy, Class<?> type, Environment environment) {
+        Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
+        try {
+            return policy.cast(
+                    PlanBuilder.link(this, type, environment, configured).annotation(policy.getSimpleName()));
+        } catch (IllegalArgumentException invalid) {
+            return null;
+        }
+    }
+
     /** Returns the annotation values that an environment's settings replace; empty if the method has no valid plan. */
     public List<Overrides.Overridden> overridden(Class<?> type, Environment environment) {
         Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));

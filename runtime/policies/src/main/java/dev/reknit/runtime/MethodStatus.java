@@ -80,5 +80,6 @@ public final class MethodStatus {
     /** Records the plan that takes effect. */
     void guardedBy(Plan next) {
         plan = next;
+        meters.nameBy(next.givenNames());
     }
 }

@@ -1,11 +1,19 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Bulkhead;
+import dev.reknit.CircuitBreaker;
+import dev.reknit.RateLimit;
+import dev.reknit.Retry;
+import dev.reknit.Timeout;
+import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +28,7 @@ final class Plan {
     private final List<Admission> admissions = new ArrayList<>();
 
     private final boolean encloses;
+    private final boolean awaitsPermits;
 
     /** For each policy the slot of its admission; -1 if it has none. */
     private final int[] slots;
@@ -44,6 +53,7 @@ final class Plan {
         this.annotations = annotations;
         this.configured = configured;
         this.classification = classification;
+        this.awaitsPermits = configured == null || configured.compatibility() != Compatibility.RESILIENCE4J;
         this.encloses = !classification.isDeclaredIdempotent() && (has("Retry") || has("Hedge") || has("Redundant"));
         this.slots = new int[policies.size()];
         for (int i = 0; i < slots.length; i++) {
@@ -130,6 +140,11 @@ final class Plan {
         return encloses;
     }
 
+    /** Returns whether a retry after a rate limit's rejection waits for the next permit. Resilience4j's does not. */
+    boolean awaitsPermits() {
+        return awaitsPermits;
+    }
+
     /** Returns whether the plan has the policy of an annotation, given by its simple name. */
     boolean has(String annotation) {
         return names().contains(annotation);
@@ -147,6 +162,32 @@ final class Plan {
             }
         }
         return List.copyOf(views);
+    }
+
+    /** Returns the effective annotation of a policy, given by its simple name; null if the plan lacks the policy. */
+    @Nullable
+    Annotation annotation(String policy) {
+        return annotations.get(policy);
+    }
+
+    /** Returns the values of the policies' attribute {@code name}, by the prefix of their meters. */
+    Map<String, String> givenNames() {
+        Map<String, String> names = new HashMap<>();
+        for (Map.Entry<String, Annotation> each : annotations.entrySet()) {
+            // Select by the key, because a type test would load the annotations of policies that are not in use.
+            String name = switch (each.getKey()) {
+                case "Retry" -> ((Retry) each.getValue()).name();
+                case "Timeout" -> ((Timeout) each.getValue()).name();
+                case "CircuitBreaker" -> ((CircuitBreaker) each.getValue()).name();
+                case "Bulkhead" -> ((Bulkhead) each.getValue()).name();
+                case "RateLimit" -> ((RateLimit) each.getValue()).name();
+                default -> "";
+            };
+            if (!name.isEmpty()) {
+                names.put("ft.".concat(each.getKey().toLowerCase(Locale.ROOT)).concat("."), name);
+            }
+        }
+        return names;
     }
 
     /** Returns the names of the policies, outermost first. */

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.FaultToleranceException;
+import dev.reknit.RateLimitException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
@@ -12,6 +13,7 @@ import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.repeat.AttemptMark;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -295,6 +297,11 @@ public final class Run {
     public Verdict verdict() {
         if (verdict == null) {
             verdict = classification().verdict(self, value, failure);
+            if (!way.plan().awaitsPermits()
+                    && failure != null
+                    && FailureMatcher.isCausedBy(failure, RateLimitException.class)) {
+                verdict = verdict.after(Duration.ZERO);
+            }
         }
         return verdict;
     }

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.config.Defaults;
+import dev.reknit.runtime.config.MaxAttempts;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
@@ -213,7 +214,12 @@ public final class Configured {
                 applied.values().type(),
                 configuration(type, method, index),
                 name -> applied.values().isWritten(name) || overrides.containsKey(name),
-                settings::get);
+                this::setting);
+    }
+
+    private @Nullable Setting setting(String key) {
+        Setting found = settings.get(key);
+        return found != null ? found : settings.get(MaxAttempts.insteadOf(key));
     }
 
     /** Returns the name of a method's configuration; empty for none. */
@@ -249,7 +255,7 @@ public final class Configured {
         Map<String, Setting> set = new LinkedHashMap<>();
         for (Method each : applied.values().type().getDeclaredMethods()) {
             for (String key : target.keys(applied.values().name(), each.getName(), onClass)) {
-                Setting setting = settings.get(key);
+                Setting setting = setting(key);
                 if (setting != null) {
                     set.put(each.getName(), setting);
                     break;

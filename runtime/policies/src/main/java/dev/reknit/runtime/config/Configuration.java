@@ -288,6 +288,17 @@ public final class Configuration {
      * @hidden Internal; not part of the API.
      */
     public void supply(List<Setting> settings, @Nullable ClassLoader loader, UnaryOperator<String> canonical) {
+        supply(settings, loader, canonical, true);
+    }
+
+    /**
+     * Supplies settings, and publishes the change only on request.
+     *
+     * @param announced false for the settings with which an application starts, which are no change to its operator
+     * @hidden Internal; not part of the API.
+     */
+    public void supply(
+            List<Setting> settings, @Nullable ClassLoader loader, UnaryOperator<String> canonical, boolean announced) {
         List<SettingException> wrong = new ArrayList<>();
         for (Setting each : settings) {
             try {
@@ -299,7 +310,7 @@ public final class Configuration {
             }
         }
         SettingException.throwAny(wrong);
-        change(() -> sources.supply(new RelaxedSource(settings, canonical)));
+        change(() -> sources.supply(new RelaxedSource(settings, canonical)), announced);
     }
 
     /**
@@ -386,6 +397,10 @@ public final class Configuration {
     }
 
     private void change(Runnable edit) {
+        change(edit, true);
+    }
+
+    private void change(Runnable edit, boolean announced) {
         synchronized (changing) {
             Set<ClassLoader> loaders = sources.loaders();
             Map<ClassLoader, Map<String, String>> before = sources.values(loaders);
@@ -399,7 +414,9 @@ public final class Configuration {
                 }
                 listener.accept(new Change(changed, policies.get()));
                 // Publish the event last, so that listeners find the change in effect.
-                events.accept(new ConfigurationEvent.Changed(changed));
+                if (announced) {
+                    events.accept(new ConfigurationEvent.Changed(changed));
+                }
             }
         }
     }

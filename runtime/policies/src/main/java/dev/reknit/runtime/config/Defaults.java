@@ -44,12 +44,27 @@ public final class Defaults {
             String configuration,
             Predicate<String> isSet,
             Function<String, @Nullable Setting> lookup) {
+        this(type, configuration, isSet, lookup, attribute -> null);
+    }
+
+    /**
+     * Finds the settings, and takes those that are missing from another library's.
+     *
+     * @param imported finds the other library's setting for a key such as {@code Retry/delay}
+     */
+    Defaults(
+            Class<? extends Annotation> type,
+            String configuration,
+            Predicate<String> isSet,
+            Function<String, @Nullable Setting> lookup,
+            Function<String, @Nullable Setting> imported) {
         this.type = type;
         this.lookup = lookup;
         for (Method each : type.getDeclaredMethods()) {
             String suffix = type.getSimpleName() + "/" + each.getName();
             Setting named = configuration.isEmpty() ? null : lookup.apply(CONFIGS + configuration + "/" + suffix);
-            Setting found = named != null ? named : lookup.apply(PREFIX + suffix);
+            Setting own = named != null ? named : lookup.apply(PREFIX + suffix);
+            Setting found = own != null ? own : imported.apply(suffix);
             if (found != null && Amount.attributesIn(type, each.getName()).isEmpty() && !isSet.test(each.getName())) {
                 settings.put(each.getName(), found);
             }

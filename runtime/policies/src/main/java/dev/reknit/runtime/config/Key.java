@@ -45,7 +45,8 @@ public record Key(String type, String method, String parameters, String policy, 
             Defaults.PREFIX + "Policy/attribute, " + Defaults.CONFIGS + "<name>/Policy/attribute";
 
     private static final List<String> WHOLE = List.of(ENABLED, ORDER, CONFIGURATION);
-    private static final List<String> OWN = List.of(PROGRAM + "/" + ENABLED, PROGRAM + "/" + ORDER, POLL, NON_FALLBACK);
+    private static final List<String> OWN =
+            List.of(PROGRAM + "/" + ENABLED, PROGRAM + "/" + ORDER, POLL, NON_FALLBACK, Compatibility.KEY);
 
     /** The keys that are read before any configuration, and so work only as system properties. */
     private static final Set<String> OF_PROCESS = Set.of(
@@ -64,7 +65,7 @@ public record Key(String type, String method, String parameters, String policy, 
      */
     public static Key parse(String text, Policies policies) {
         if (OWN.contains(text)) {
-            return new Key("", "", "", "", text.equals(POLL) || text.equals(NON_FALLBACK) ? text : last(text));
+            return new Key("", "", "", "", WHOLE.contains(last(text)) ? last(text) : text);
         }
         if (text.startsWith(STORE)) {
             return ofStore(text);
@@ -75,9 +76,10 @@ public record Key(String type, String method, String parameters, String policy, 
         if (OF_PROCESS.contains(text)) {
             throw new IllegalArgumentException("works only as a system property; start Java with -D" + text + "=…");
         }
-        String[] parts = text.split("/", -1);
-        if (text.startsWith(Defaults.PREFIX) || text.startsWith(Defaults.CONFIGS)) {
-            return ofDefaults(parts, text.startsWith(Defaults.CONFIGS), policies);
+        String[] parts = MaxAttempts.asRetries(text).split("/", -1);
+        boolean named = text.startsWith(Defaults.CONFIGS) || text.startsWith(Compatibility.IMPORTED);
+        if (named || text.startsWith(Defaults.PREFIX)) {
+            return ofDefaults(parts, named, policies);
         }
         if (parts[0].equals(PROGRAM)) {
             List<String> known =

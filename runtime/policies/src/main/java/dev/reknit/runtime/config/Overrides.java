@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,8 @@ public final class Overrides {
         String prefix = Defaults.CONFIGS + configuration + "/";
         if (configuration.isEmpty()
                 || settings == IGNORED
-                || settings.sources().stream().anyMatch(each -> each.hasPrefix(prefix))) {
+                || settings.hasPrefix(prefix)
+                || settings.hasPrefix(Compatibility.IMPORTED + configuration + "/")) {
             return Optional.empty();
         }
         List<String> known = settings.all().stream()
@@ -142,7 +143,10 @@ public final class Overrides {
             return written;
         }
         String policy = written.annotationType().getSimpleName();
-        Setting enabled = find(target.switches(policy, configuration));
+        Compatibility library = compatibility();
+        String instance = library == Compatibility.NONE ? "" : instance(written);
+        String selected = configuration.isEmpty() ? instance : configuration;
+        Setting enabled = find(target.switches(policy, selected));
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
@@ -151,8 +155,48 @@ public final class Overrides {
                 () -> explicit.get().contains(name) ? overridden(written, name, value) : Optional.empty()));
         return withDefaults(
                 changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes),
-                name -> origins.containsKey(policy + '/' + name)
-                        || explicit.get().contains(name));
+                new Defaults(
+                        written.annotationType(),
+                        selected,
+                        name -> origins.containsKey(policy + '/' + name)
+                                || explicit.get().contains(name),
+                        key -> settings.find(List.of(key)),
+                        imported(library, policy, instance)));
+    }
+
+    /**
+     * Returns the library whose defaults apply.
+     *
+     * @throws SettingException if the setting names none
+     */
+    public Compatibility compatibility() {
+        return Compatibility.of(find(List.of(Compatibility.KEY)));
+    }
+
+    /** Returns the name that selects a policy's imported settings: its own, or else that of the configuration. */
+    private String instance(Annotation written) {
+        Method attribute = Policies.attribute(written.annotationType(), "name").orElse(null);
+        String name = attribute == null ? "" : String.valueOf(SyntheticAnnotation.read(attribute, written));
+        if (name.startsWith("#") || name.startsWith("@") || name.startsWith("${")) {
+            throw new IllegalArgumentException(written.annotationType().getSimpleName() + ".name = \"" + name
+                    + "\" on " + bean.getName() + "." + target.method()
+                    + ": expressions are not evaluated; write a constant name, or use scope = KEY");
+        }
+        return name.isEmpty() ? configuration : name;
+    }
+
+    private Function<String, @Nullable Setting> imported(Compatibility library, String policy, String instance) {
+        if (library == Compatibility.NONE) {
+            return key -> null;
+        }
+        // The settings of an instance include those that it inherits.
+        boolean known =
+                !instance.isEmpty() && settings.hasPrefix(Compatibility.IMPORTED + instance + "/" + policy + "/");
+        String prefix = Compatibility.IMPORTED + (known ? instance : Compatibility.ANY_NAME) + "/";
+        return key -> {
+            Setting found = settings.find(List.of(prefix + key));
+            return found != null ? found : library.defaultOf(key);
+        };
     }
 
     /** Returns whether a key that names this method or its class sets an attribute of an annotation. */
@@ -176,9 +220,8 @@ public final class Overrides {
         return configured == defaults ? null : configured;
     }
 
-    private <A extends Annotation> A withDefaults(A annotation, Predicate<String> isSet) {
+    private <A extends Annotation> A withDefaults(A annotation, Defaults defaults) {
         Class<? extends Annotation> type = annotation.annotationType();
-        Defaults defaults = new Defaults(type, configuration, isSet, key -> settings.find(List.of(key)));
         if (defaults.settings().isEmpty()) {
             return annotation;
         }

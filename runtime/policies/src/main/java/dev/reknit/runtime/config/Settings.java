@@ -43,13 +43,27 @@ record Settings(List<Source> sources) {
     Setting find(List<String> keys) {
         for (String key : keys) {
             for (Source source : sources) {
-                Setting found = source.find(key);
+                Setting found = find(source, key);
                 if (found != null) {
                     return found;
                 }
             }
         }
         return null;
+    }
+
+    private static @Nullable Setting find(Source source, String key) {
+        Setting found = source.find(key);
+        String attempts = found == null ? MaxAttempts.insteadOf(key) : null;
+        // The variable RETRY_MAXATTEMPTS may be the application's own, and must not override every annotation.
+        return attempts == null || (source instanceof Source.Variables && attempts.equals(MaxAttempts.KEY))
+                ? found
+                : source.find(attempts);
+    }
+
+    /** Returns whether any key begins with a prefix. */
+    boolean hasPrefix(String prefix) {
+        return sources.stream().anyMatch(each -> each.hasPrefix(prefix));
     }
 
     /**
@@ -65,7 +79,7 @@ record Settings(List<Source> sources) {
                 return null;
             }
             for (String key : keys) {
-                Setting found = source.find(key);
+                Setting found = find(source, key);
                 if (found != null) {
                     return found;
                 }

@@ -31,6 +31,7 @@ public final class Validity {
             case Key.ENABLED, Key.NON_FALLBACK -> Values.flag(setting);
             case Key.ORDER -> Orders.parse(setting, policies);
             case Key.POLL -> pollNanos(setting);
+            case Compatibility.KEY -> Compatibility.of(setting);
             case Key.STORE, Key.CONFIGURATION -> {}
             default -> {
                 Method attribute = policies.attribute(key).orElseThrow();

@@ -73,6 +73,9 @@ public final class Values {
             if (!canParse(attribute)) {
                 throw new IllegalArgumentException("cannot be set; allowed: only in the source");
             }
+            if (MaxAttempts.isKey(setting.key())) {
+                return MaxAttempts.retries((Integer) single(setting.value(), attribute, classes));
+            }
             return attribute.getReturnType().isArray()
                     ? elements(setting.value(), attribute, classes)
                     : single(setting.value(), attribute, classes);

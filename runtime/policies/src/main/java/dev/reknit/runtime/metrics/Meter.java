@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.WeakHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * MicroProfile specifies. Thread-safe.
  */
 public final class Meter {
+    private static final List<String> OF_NAMED_POLICIES =
+            List.of("ft.retry.", "ft.timeout.", "ft.circuitbreaker.", "ft.bulkhead.", "ft.ratelimit.");
+
     private final Id id;
     private final Map<String, String> tags;
 
@@ -21,6 +26,11 @@ public final class Meter {
      * unloaded.
      */
     private final List<WeakReference<Instrument>> instruments = new CopyOnWriteArrayList<>();
+
+    /** The names of the policies that own the instruments. Guarded by the lock of {@link Metrics}. */
+    private final Map<Instrument, String> names = new WeakHashMap<>();
+
+    private volatile String policyName = "";
 
     Meter(Id id) {
         this.id = id;
@@ -53,6 +63,32 @@ public final class Meter {
     /** The tags by their keys, in the order in which they are shown. Unmodifiable. */
     public Map<String, String> tags() {
         return tags;
+    }
+
+    /**
+     * Returns the {@code name} of the retry, timeout, circuit breaker, bulkhead or rate limit that this meter measures.
+     * It is empty if the policy has no name, and lists several names if overloads differ, separated by commas. When it
+     * changes, subscribers see the meter removed and added again.
+     *
+     * @return null for any other meter
+     */
+    public @Nullable String policyName() {
+        return OF_NAMED_POLICIES.contains(policyPrefix(id.type)) ? policyName : null;
+    }
+
+    static String policyPrefix(MeterType type) {
+        return type.name().substring(0, type.name().indexOf('.', "ft.".length()) + 1);
+    }
+
+    /** Records the name of an instrument's policy, and returns whether {@link #policyName} has changed. */
+    boolean name(Instrument instrument, String name) {
+        String before = name.isEmpty() ? names.remove(instrument) : names.put(instrument, name);
+        if (name.equals(before == null ? "" : before)) {
+            return false;
+        }
+        String previous = policyName;
+        policyName = String.join(",", new TreeSet<>(names.values()));
+        return !policyName.equals(previous);
     }
 
     /** The count or the present value; for a histogram, how many values there are. */

@@ -45,6 +45,9 @@ public final class MeterSet {
     @GuardedBy("metrics")
     private final Map<Class<?>, Consumer<MeterSet>> deferred = new HashMap<>();
 
+    /** The names of the subject's policies, keyed by the prefix of their meters. */
+    private volatile Map<String, String> policyNames = Map.of();
+
     private volatile boolean read;
     private volatile @Nullable Sampling sampling;
     private volatile boolean shown;
@@ -202,6 +205,21 @@ public final class MeterSet {
             metrics.changed(this);
         }
         return added;
+    }
+
+    /** Sets the names of the subject's policies, keyed by the prefix of their meters, such as {@code ft.retry.}. */
+    public void nameBy(Map<String, String> names) {
+        if (!names.equals(policyNames)) {
+            policyNames = names;
+            if (shown) {
+                metrics.changed(this);
+            }
+        }
+    }
+
+    /** Returns the name of the policy that a type of meter measures; empty if it has none. */
+    String policyName(MeterType type) {
+        return policyNames.isEmpty() ? "" : policyNames.getOrDefault(Meter.policyPrefix(type), "");
     }
 
     /** Marks the set as shown, and returns true if it had not been shown before. */

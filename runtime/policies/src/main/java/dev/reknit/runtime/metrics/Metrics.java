@@ -181,7 +181,7 @@ public final class Metrics {
      */
     synchronized void changed(MeterSet set) {
         if (!subscribers.isEmpty()) {
-            set.each(this::collect);
+            collect(set);
         }
     }
 
@@ -189,7 +189,7 @@ public final class Metrics {
         for (WeakReference<MeterSet> each : sets) {
             MeterSet set = each.get();
             if (set != null) {
-                set.each(this::collect);
+                collect(set);
             }
         }
         purge();
@@ -204,14 +204,25 @@ public final class Metrics {
         }
     }
 
-    private void collect(Meter.Id id, Instrument instrument) {
+    private void collect(MeterSet set) {
+        set.each((id, instrument) -> collect(id, instrument, set.policyName(id.type())));
+    }
+
+    private void collect(Meter.Id id, Instrument instrument, String policyName) {
         Meter known = meters.get(id);
         if (known != null) {
             add(instrument, known);
+            if (known.name(instrument, policyName)) {
+                subscribers.forEach(subscriber -> deliver(subscriber, () -> {
+                    subscriber.listener.removed(known);
+                    subscriber.listener.added(known);
+                }));
+            }
             return;
         }
         Meter added = new Meter(id);
         add(instrument, added);
+        added.name(instrument, policyName);
         meters.put(id, added);
         subscribers.forEach(subscriber -> deliver(subscriber, () -> subscriber.listener.added(added)));
     }

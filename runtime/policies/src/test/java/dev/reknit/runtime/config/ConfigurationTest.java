@@ -65,6 +65,30 @@ class ConfigurationTest {
     }
 
     @Test
+    void maxAttempts_setsMaxRetries_exceptAsTheBareVariable() {
+        world.environment.put("RETRY_MAXATTEMPTS", "20");
+        assertThat(retries(Mirror.class)).isEqualTo(3);
+        world.write("reknit/defaults/Retry/maxRetries=7");
+        world.environment.put("REKNIT_DEFAULTS_RETRY_MAXATTEMPTS", "5");
+        world.configuration.reload();
+        assertThat(retries(Mirror.class)).isEqualTo(4);
+        world.configuration.set("Retry/maxAttempts", "1");
+        assertThat(retries(Mirror.class)).isZero();
+        assertThatThrownBy(() -> world.configuration.set("Retry/maxAttempts", "0"))
+                .hasMessageContaining("1 or more");
+    }
+
+    @Test
+    void compatibility_replacesTheBuiltInDefaults_belowAllKeys() {
+        world.write("reknit/compatibility=spring-retry", "reknit/defaults/Retry/jitter=5");
+        Retry retry = world.retry(Mirror.class, "fetch");
+        assertThat(new long[] {retry.maxRetries(), retry.delay(), retry.jitter()})
+                .containsExactly(2, 1000, 5);
+        assertThatThrownBy(() -> world.configuration.set("reknit/compatibility", "hystrix"))
+                .hasMessageContaining("resilience4j, spring-retry or none");
+    }
+
+    @Test
     void classPath_theCopyNearestToTheClassWins() throws IOException {
         ClassLoader platform = ClassLoader.getPlatformClassLoader();
         try (URLClassLoader parent = files("parent", platform, "Retry/maxRetries=10", "Retry/delay=20");

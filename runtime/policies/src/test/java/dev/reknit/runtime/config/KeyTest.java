@@ -52,7 +52,7 @@ class KeyTest {
                 "Fallback/fallbackMetod | there is no fallbackMetod in Fallback, was fallbackMethod meant?",
                 "Marker/order | there is no order in Marker; attributes: enabled, only",
                 "reknit/enable | not a key, was reknit/enabled meant?; allowed: reknit/enabled, reknit/order,"
-                        + " reknit/config/poll, MP_Fault_Tolerance_NonFallback_Enabled,"
+                        + " reknit/config/poll, MP_Fault_Tolerance_NonFallback_Enabled, reknit/compatibility,"
                         + " reknit/defaults/Policy/attribute, reknit/configs/<name>/Policy/attribute",
                 "reknit.store.folder | not a key of a store; allowed: reknit.store.<name>.<setting>, such as"
                         + " reknit.store.default.folder",

@@ -77,7 +77,9 @@ class CasesTest {
             "RateLimit.shared",
             "Retry.budget",
             "Retry.exposeAttempt",
+            "Retry.name",
             "Step.name",
+            "Timeout.name",
             "Workflow.name",
             "Workflow.restartFailed",
             "Workflow.store"); // any value will do

@@ -1,0 +1,89 @@
+package dev.reknit.runtime.config;
+
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The library whose defaults replace the built-in ones, for an application that was migrated from it.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public enum Compatibility {
+    /** Reknit's own defaults. */
+    NONE,
+    /** Resilience4j 2. */
+    RESILIENCE4J,
+    /** Spring Retry 2. */
+    SPRING_RETRY;
+
+    /** The key that selects the library. */
+    public static final String KEY = "reknit/compatibility";
+
+    /** The prefix of the settings that a framework has translated, followed by a policy's name and a slash. */
+    public static final String IMPORTED = "reknit/imported/";
+
+    /** Under {@link #IMPORTED}, stands for every name that has no settings for a policy. */
+    public static final String ANY_NAME = "*";
+
+    /** The rejections that a circuit breaker counts only if they are listed. Resilience4j counts them as failures. */
+    public static final String REJECTIONS =
+            "dev.reknit.BulkheadException,dev.reknit.CircuitBreakerOpenException,dev.reknit.RateLimitException";
+
+    private static final String NO_LIMIT = "3650d";
+
+    private static final Map<String, String> OF_RESILIENCE4J = Map.ofEntries(
+            Map.entry("Retry/maxRetries", "2"),
+            Map.entry("Retry/delay", "500ms"),
+            Map.entry("Retry/jitter", "0"),
+            Map.entry("Retry/factor", "1.5"),
+            Map.entry("Retry/maxDelay", NO_LIMIT),
+            Map.entry("Retry/maxDuration", "0"),
+            Map.entry("CircuitBreaker/requestVolumeThreshold", "100"),
+            Map.entry("CircuitBreaker/windowDuration", "100s"),
+            Map.entry("CircuitBreaker/minimumCalls", "100"),
+            Map.entry("CircuitBreaker/delay", "60s"),
+            Map.entry("CircuitBreaker/maxDelay", NO_LIMIT),
+            Map.entry("CircuitBreaker/successThreshold", "10"),
+            Map.entry("CircuitBreaker/failOn", "java.lang.Throwable," + REJECTIONS),
+            Map.entry("RateLimit/value", "50"),
+            Map.entry("RateLimit/window", "500ns"),
+            Map.entry("RateLimit/maxWait", "5s"),
+            Map.entry("Bulkhead/value", "25"),
+            Map.entry("Bulkhead/waitingTaskQueue", "0"));
+
+    private static final Map<String, String> OF_SPRING_RETRY = Map.of(
+            "Retry/maxRetries", "2",
+            "Retry/delay", "1s",
+            "Retry/jitter", "0",
+            "Retry/maxDelay", "30s",
+            "Retry/maxDuration", "0");
+
+    /**
+     * Parses the setting of {@link #KEY}, which is null if the key is not set.
+     *
+     * @throws SettingException if the value names no library
+     */
+    public static Compatibility of(@Nullable Setting setting) {
+        if (setting == null) {
+            return NONE;
+        }
+        for (Compatibility each : values()) {
+            if (each.text().equalsIgnoreCase(setting.value().strip().replace('_', '-'))) {
+                return each;
+            }
+        }
+        throw new SettingException(setting, "allowed: resilience4j, spring-retry or none");
+    }
+
+    /** Returns the library's default for a key such as {@code Retry/delay}; null if it is the built-in one. */
+    @Nullable
+    Setting defaultOf(String key) {
+        String value = this == NONE ? null : (this == RESILIENCE4J ? OF_RESILIENCE4J : OF_SPRING_RETRY).get(key);
+        return value == null ? null : new Setting(key, value, "default of " + text());
+    }
+
+    private String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
