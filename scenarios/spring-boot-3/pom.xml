@@ -236,6 +236,7 @@
                     <testExcludes>
                         <testExclude>**/ImportedClients.java</testExclude>
                         <testExclude>**/MetadataTest.java</testExclude>
+                        <testExclude>**/NamedConfigurationSource.java</testExclude>
                     </testExcludes>
                 </configuration>
             </plugin>

@@ -9,6 +9,7 @@ import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
+import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Configuration;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
@@ -38,22 +39,34 @@ final class CloudGuards {
 
     private static Guard create(String id) {
         List<PolicySettings<?>> policies = new ArrayList<>();
+        // Resilience4j selects the instances of a breaker and its time limiter by the id.
+        boolean imported = Resilience4jSettings.compatibility(Environment.system(), null) == Compatibility.RESILIENCE4J;
         for (Class<? extends Annotation> each : POLICIES) {
-            String prefix = place(id) + "/" + each.getSimpleName() + "/";
-            if (each == CircuitBreaker.class
-                    || !Environment.system()
-                            .configuration()
-                            .named(prefix, RuntimeKeys.attributes(each), null)
-                            .isEmpty()) {
+            if (each == CircuitBreaker.class) {
+                PolicySettings<CircuitBreaker> breaker = Guard.policy(CircuitBreaker.class);
+                policies.add(imported ? breaker.with(CircuitBreaker::name, id) : breaker);
+            } else if (each == Timeout.class && (isSet(place(id), each) || (imported && hasTimeLimiter(id)))) {
                 // Abandon attempts that time out, because an interrupt does not end the socket read of a blocking
                 // client.
-                policies.add(
-                        each == Timeout.class
-                                ? Guard.policy(Timeout.class).with(Timeout::mode, TimeoutMode.ABANDON)
-                                : Guard.policy(each));
+                PolicySettings<Timeout> timeout = Guard.policy(Timeout.class).with(Timeout::mode, TimeoutMode.ABANDON);
+                policies.add(imported ? timeout.with(Timeout::name, id) : timeout);
+            } else if (isSet(place(id), each)) {
+                policies.add(Guard.policy(each));
             }
         }
         return Guard.of(CloudGuards.class, id, policies.toArray(PolicySettings<?>[]::new));
+    }
+
+    private static boolean hasTimeLimiter(String id) {
+        return isSet(Compatibility.IMPORTED + id, Timeout.class)
+                || isSet(Compatibility.IMPORTED + Compatibility.ANY_NAME, Timeout.class);
+    }
+
+    private static boolean isSet(String place, Class<? extends Annotation> policy) {
+        return !Environment.system()
+                .configuration()
+                .named(place + "/" + policy.getSimpleName() + "/", RuntimeKeys.attributes(policy), null)
+                .isEmpty();
     }
 
     /**

@@ -4,11 +4,13 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Configured;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
+import java.lang.annotation.Annotation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,11 +72,38 @@ final class ConfiguredNames {
                     .anyMatch(each -> each.key().endsWith("/" + Key.CONFIGURATION)
                             && RuntimeKeys.uniform(each.value()).equals(RuntimeKeys.uniform(name)));
             if (!selected
+                    && !isSelectedByPolicies(name)
                     && classes.find(name, ConfiguredNames::configurationsOf).isEmpty()) {
                 Environment.system()
                         .publish(SpringCode.SPRING_NAME_UNUSED.with("configuration", name, setting.origin()));
             }
         });
+    }
+
+    /** Returns whether each policy that has settings in a configuration selects them somewhere by its own name. */
+    private boolean isSelectedByPolicies(String name) {
+        String prefix = RuntimeKeys.canonical(Defaults.CONFIGS + name + "/");
+        return settings.stream()
+                        .anyMatch(each ->
+                                each.key().equals(Compatibility.KEY) && Compatibility.of(each) != Compatibility.NONE)
+                && settings.stream()
+                        .filter(each -> RuntimeKeys.canonical(each.key()).startsWith(prefix))
+                        .map(each -> each.key().split("/", -1))
+                        .map(parts -> parts.length > 4 ? parts[3] : "")
+                        .distinct()
+                        .allMatch(policy -> classes.find(name, type -> namesOf(type, policy))
+                                .isPresent());
+    }
+
+    /** Returns the names that a class gives to a policy, or to any policy if that is empty. */
+    private static Stream<String> namesOf(Class<?> type, String policy) {
+        return Environment.system().configuration().policies().all().values().stream()
+                .filter(each -> policy.isEmpty() || each.getSimpleName().equals(policy))
+                .flatMap(each -> ApplicationClasses.methods(type)
+                        .<Annotation>flatMap(
+                                method -> Stream.ofNullable(Declared.of(method).annotation(each))))
+                .flatMap(each -> Stream.ofNullable(AnnotationUtils.getValue(each, "name")))
+                .map(String::valueOf);
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.SuspendFunction;
+import dev.reknit.runtime.internal.ContainerProxies;
 import dev.reknit.spring.ReknitProperties.Transactions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -24,7 +25,6 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -71,9 +71,14 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
      */
     private final transient @Nullable TransactionalCalls calls;
 
+    /** Transient for the same reason. */
+    private final transient BeanProxies proxies;
+
     PolicyAdvisor(ConfigurableListableBeanFactory beans, Transactions transactions) {
         this.beans = beans;
         this.transactions = transactions;
+        proxies = new BeanProxies(beans);
+        ContainerProxies.OPEN.add(proxies);
         calls = ClassUtils.isPresent(TRANSACTION, PolicyAdvisor.class.getClassLoader())
                 ? new TransactionalCalls(this::advisorBeans, transactions == Transactions.PER_ATTEMPT)
                 : null;
@@ -84,6 +89,7 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
 
     @Override
     public void destroy() {
+        ContainerProxies.OPEN.remove(proxies);
         if (calls != null) {
             calls.close();
         }
@@ -138,16 +144,17 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
     }
 
     private void register(Object bean, String name, boolean initialized) {
+        proxies.add(bean, name, initialized);
         if (calls != null) {
             boolean singleton = beans.containsBeanDefinition(name)
                     && beans.getMergedBeanDefinition(name).isSingleton();
-            calls.add(target(bean), singleton, initialized);
+            calls.add(BeanProxies.target(bean), singleton, initialized);
         }
     }
 
-    private static Object target(Object bean) {
-        Object inner = AopProxyUtils.getSingletonTarget(bean);
-        return inner == null ? bean : target(inner);
+    /** Returns whether a call on {@code this} would have no transaction if its attempts ran on other threads. */
+    boolean needsCallersThread(Method method, Class<?> bean) {
+        return calls != null && calls.needsCallersThread(method, bean);
     }
 
     private @Nullable Object invoke(MethodInvocation call) throws Throwable {

@@ -3,6 +3,7 @@ package dev.reknit.spring;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.ExitHook;
 import java.util.ArrayDeque;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -63,13 +65,13 @@ public final class ReknitApplication
         if (testStores != null || beans.containsBeanDefinition(WeavingCheck.BEAN)) {
             lifecycle = new ContextLifecycle(context, testStores, this::activate);
         }
-        takeOver(read());
+        takeOver(read(event -> {}));
     }
 
     /** Reads and checks the settings again, because beans may have added properties by now. */
     @Override
     public void afterSingletonsInstantiated() {
-        List<Setting> checked = read();
+        List<Setting> checked = read(Environment.system()::publish);
         Set<Site> withIdleSettings = ValueCheck.check(checked, context);
         takeOver(checked);
         plans = EarlyPlans.of(context, withIdleSettings);
@@ -84,20 +86,25 @@ public final class ReknitApplication
         }
     }
 
-    private List<Setting> read() {
-        List<Setting> read = SpringSettings.read(context);
+    private List<Setting> read(Consumer<Event> warnings) {
+        List<Setting> read = new ArrayList<>(SpringSettings.read(context));
+        read.addAll(Resilience4jSettings.read(context, List.copyOf(read), warnings));
         return testStores == null
                 ? read
                 : testStores.withLocks(read, context.getBeanFactory().getBeanClassLoader());
     }
 
     private void takeOver(List<Setting> next) {
+        takeOver(next, false);
+    }
+
+    private void takeOver(List<Setting> next, boolean refreshed) {
         synchronized (ALIVE) {
             Environment.system()
                     .configuration()
-                    .supply(next, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical);
+                    .supply(next, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical, refreshed);
             tests.forEach(each -> each.configuration()
-                    .supply(next, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical));
+                    .supply(next, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical, refreshed));
             if (lifecycle != null) {
                 lifecycle.activate();
             }
@@ -136,9 +143,9 @@ public final class ReknitApplication
 
     private void refresh() {
         try {
-            List<Setting> next = read();
+            List<Setting> next = read(Environment.system()::publish);
             ValueCheck.check(next, context);
-            takeOver(next);
+            takeOver(next, true);
         } catch (SettingException wrong) {
             Environment.system().publish(SpringCode.SPRING_REFRESH_REJECTED.with(wrong.getMessage()));
         }
@@ -195,7 +202,7 @@ public final class ReknitApplication
             before.takeOver(before.settings);
         } else {
             Environment.instancesFrom(type -> null);
-            Environment.system().configuration().supply(List.of(), null);
+            Environment.system().configuration().supply(List.of(), null, RuntimeKeys::canonical, false);
         }
     }
 }

@@ -4,13 +4,18 @@ import java.util.List;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Registers the beans that affect how calls behave, also where auto-configuration is off, as in test slices. */
+/**
+ * Registers the beans that affect how calls behave, also where auto-configuration is off, as in test slices.
+ * {@code SpringApplication} runs it, and so does {@link TestContextSupport} for test contexts that have none.
+ */
 final class ReknitInitializer implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     @Override
     public void initialize(ConfigurableApplicationContext context) {
+        BootVersion.check(SpringBootVersion.getVersion());
         if (context.getBeanFactory() instanceof BeanDefinitionRegistry beans
                 && !beans.containsBeanDefinition(ReknitApplication.BEAN)
                 && !AotDetector.useGeneratedArtifacts()) {

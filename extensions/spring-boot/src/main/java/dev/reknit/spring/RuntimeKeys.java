@@ -1,6 +1,8 @@
 package dev.reknit.spring;
 
+import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Spelling;
@@ -37,8 +39,8 @@ final class RuntimeKeys {
     private static final Pattern WORD_START = Pattern.compile("-(\\w)");
     private static final List<String> STORE_PARTS = List.of("backup", "ship");
     private static final List<String> WHOLE = List.of(Key.ENABLED, Key.ORDER, Key.CONFIGURATION);
-    private static final List<String> OF_RUNTIME =
-            List.of("enabled", "overrides", "defaults", "configs", "methods", "stores", "locks", "cloud");
+    private static final List<String> OF_RUNTIME = List.of(
+            "enabled", "compatibility", "overrides", "defaults", "configs", "methods", "stores", "locks", "cloud");
 
     /** The sections that the starter binds itself, and their properties. */
     private static final Map<String, List<String>> OF_STARTER = Map.of(
@@ -77,6 +79,7 @@ final class RuntimeKeys {
         String section = among(sections, List.of(name.getElement(1, Form.ORIGINAL)), "reknit");
         return switch (section) {
             case "enabled" -> "reknit/enabled" + among(List.of(""), rest, section);
+            case "compatibility" -> Compatibility.KEY + among(List.of(""), rest, section);
             case "overrides", "defaults" -> global("", attribute(rest));
             case "locks" -> "reknit.locks." + among(LeaseRegistry.words(loader), rest, section);
             case "stores" -> named(rest, variable, this::ofStore, (store, property) -> STORE + store + "." + property);
@@ -196,7 +199,7 @@ final class RuntimeKeys {
 
     static List<String> attributes(Class<? extends Annotation> policy) {
         return Stream.concat(
-                        Stream.of(Key.ENABLED),
+                        policy == Retry.class ? Stream.of(Key.ENABLED, "maxAttempts") : Stream.of(Key.ENABLED),
                         Stream.of(policy.getDeclaredMethods()).map(Method::getName))
                 .sorted()
                 .toList();
@@ -220,7 +223,10 @@ final class RuntimeKeys {
 
     /** Maps the spellings of a key with a user-chosen name to one string. Classes and methods match exactly. */
     static String canonical(String key) {
-        return key.startsWith(STORE) || key.startsWith(Defaults.CONFIGS) || key.startsWith(CloudGuards.class.getName())
+        return key.startsWith(STORE)
+                        || key.startsWith(Defaults.CONFIGS)
+                        || key.startsWith(Compatibility.IMPORTED)
+                        || key.startsWith(CloudGuards.class.getName())
                 ? Stream.of(key.split("/", -1)).map(RuntimeKeys::uniform).collect(Collectors.joining("/"))
                 : key;
     }

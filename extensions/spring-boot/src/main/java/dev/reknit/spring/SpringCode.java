@@ -51,6 +51,13 @@ public enum SpringCode implements Condition {
             "reknit.defaults overrides a value in an annotation",
             "method attribute written value origin",
             "move the setting to reknit.configs.default, or to reknit.overrides if this is intended"),
+    SPRING_RESILIENCE4J_NOT_READ(
+            "config",
+            WARN,
+            "settings of Resilience4j are not read",
+            "origin",
+            "set reknit.compatibility = resilience4j, or remove them"),
+    SPRING_RESILIENCE4J_UNSUPPORTED("config", WARN, "settings of Resilience4j have no effect", "keys fix", ""),
     SPRING_REFRESH_REJECTED(
             "config", ERROR, "refreshed settings rejected, the previous ones stay in force", "reason", "");
 

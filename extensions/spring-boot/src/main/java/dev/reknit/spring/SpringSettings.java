@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import dev.reknit.runtime.config.MaxAttempts;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.internal.LocationException;
@@ -7,6 +8,7 @@ import dev.reknit.runtime.internal.LocationKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +52,7 @@ final class SpringSettings {
     private final RuntimeKeys keys;
     private final Binder binder;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
+    private final Map<String, ConfigurationPropertySource> sources = new HashMap<>();
     private final List<SettingException> wrong = new ArrayList<>();
 
     private SpringSettings(ConfigurableApplicationContext context) {
@@ -113,10 +116,15 @@ final class SpringSettings {
         if (key == null) {
             return;
         }
-        String canonical = RuntimeKeys.canonical(key);
+        String canonical = canonical(key);
         Setting stronger = settings.get(canonical);
         if (stronger == null) {
+            sources.put(canonical, source);
             bind(name, inList, key, shown);
+        } else if (MaxAttempts.isKey(key) != MaxAttempts.isKey(stronger.key())) {
+            if (sources.get(canonical) == source) {
+                wrong.add(new SettingException(shown, "conflicts with " + stronger.origin() + "; remove one of them"));
+            }
         } else if (!variable) {
             // Keep the key from the source with lower precedence, because a file has the exact spelling of the names.
             settings.put(canonical, new Setting(key, stronger.value(), stronger.origin()));
@@ -157,10 +165,16 @@ final class SpringSettings {
         } catch (LocationException e) {
             wrong.add(new SettingException(setting, e.reason()));
         }
-        settings.put(RuntimeKeys.canonical(key), setting);
+        settings.put(canonical(key), setting);
     }
 
-    private static String place(ConfigurationProperty property) {
+    /** Maps all keys that set the same attribute to one string. */
+    private static String canonical(String key) {
+        return RuntimeKeys.canonical(MaxAttempts.asRetries(key));
+    }
+
+    /** Returns the file and line of a property, or a description of its source. */
+    static String place(ConfigurationProperty property) {
         Origin origin =
                 property.getOrigin() instanceof PropertySourceOrigin outer ? outer.getOrigin() : property.getOrigin();
         if (origin instanceof TextResourceOrigin text && text.getResource() != null && text.getLocation() != null) {

@@ -9,7 +9,10 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
 
-/** Gives each context of Spring's test framework its own {@link TestStores}, and switches to them for its tests. */
+/**
+ * Gives each context of Spring's test framework the starter's beans and its own {@link TestStores}, and switches to its
+ * settings and stores for its tests.
+ */
 final class TestContextSupport extends AbstractTestExecutionListener implements ContextCustomizerFactory {
     @Override
     public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
@@ -49,6 +52,7 @@ final class TestContextSupport extends AbstractTestExecutionListener implements 
     private record OwnStores() implements ContextCustomizer {
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {
+            new ReknitInitializer().initialize(context);
             if (merged.getParent() == null) {
                 context.getBeanFactory().registerSingleton(TestStores.BEAN, new TestStores(context.getEnvironment()));
             }

@@ -203,6 +203,12 @@ final class TransactionalCalls implements ContainerTransactions {
                 && declared.annotation(Workflow.class) == null;
     }
 
+    /** See {@link PolicyAdvisor#needsCallersThread}. */
+    boolean needsCallersThread(Method method, Class<?> bean) {
+        Transactional found = methods.get(new MethodClassKey(method, bean));
+        return found != null && found.ownTransactions && !found.leavesThread;
+    }
+
     private @Nullable Transactional find(@Nullable Object self, Method method) {
         if (self == null) {
             return null;

@@ -1,7 +1,10 @@
 package dev.reknit.spring;
 
+import dev.reknit.Timeout;
+import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Overrides.Overridden;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
@@ -12,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tries settings on the guarded methods of all beans, because only a method's policy can validate a value. */
@@ -19,7 +23,12 @@ final class ValueCheck {
     private final Environment with = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
     private final Environment without = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
 
-    private ValueCheck() {}
+    private final @Nullable PolicyAdvisor advisor;
+
+    private ValueCheck(@Nullable PolicyAdvisor advisor) {
+        this.advisor = advisor;
+        without.configuration().set(Compatibility.KEY, "none");
+    }
 
     /**
      * Validates the settings without applying them, and reports the explicit values that {@code reknit.defaults}
@@ -33,7 +42,8 @@ final class ValueCheck {
         if (settings.isEmpty()) {
             return idle;
         }
-        ValueCheck check = new ValueCheck();
+        ValueCheck check =
+                new ValueCheck(context.getBeanProvider(PolicyAdvisor.class).getIfUnique());
         check.with.add(event -> {
             if (event instanceof Event.PolicyWithoutEffect found) {
                 idle.add(found.site());
@@ -69,6 +79,7 @@ final class ValueCheck {
             throw wrong;
         }
         if (wrong == null) {
+            checkThread(method, bean);
             for (Overridden each : method.overridden(bean, with)) {
                 if (isDeprecated(each.by())) {
                     Environment.system()
@@ -80,6 +91,23 @@ final class ValueCheck {
                                     each.by().origin()));
                 }
             }
+        }
+    }
+
+    /** Rejects a timeout mode that takes a transactional method off its caller's thread without its code saying so. */
+    private void checkThread(GuardedMethod method, Class<?> bean) {
+        if (advisor == null
+                || method.asynchronous()
+                || method.deferred() != null
+                || !advisor.needsCallersThread(method.method(), bean)) {
+            return;
+        }
+        Timeout timeout = method.configured(Timeout.class, bean, with);
+        if (timeout != null && timeout.mode() != TimeoutMode.INTERRUPT) {
+            String message = "timeout.mode = " + timeout.mode() + " is set for " + method.site()
+                    + ", which is transactional; called on this, its attempts would have no transaction."
+                    + " Write the mode in its @Timeout";
+            throw new SettingException(message, new IllegalArgumentException(message));
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Fallback;
 import dev.reknit.Hedge;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Transactional;
 
 /** The build weaves these tests with the starter on the class path, as it weaves an application. */
@@ -34,6 +36,78 @@ class BuildWarningsTest {
         public void withAlternate() {}
     }
 
+    static class Fallbacks {
+        @Fallback(fallbackMethod = "hidden")
+        public void first() {}
+
+        @Transactional
+        private void hidden() {}
+
+        @Fallback(fallbackMethod = "fixed")
+        public void second() {}
+
+        @Async
+        final void fixed() {}
+
+        @Fallback(fallbackMethod = "advised")
+        public void third() {}
+
+        @Transactional
+        void advised() {}
+
+        @Fallback(fallbackMethod = "plain")
+        public void fourth() {}
+
+        @Deprecated
+        private void plain() {}
+    }
+
+    @Transactional
+    static class Helpers {
+        public void book(List<String> entries) {
+            entries.forEach(each -> post());
+            covered();
+            annotated();
+        }
+
+        @Transactional(readOnly = true)
+        public void read() {
+            fetch();
+        }
+
+        @Retry
+        private void post() {}
+
+        @Retry
+        public void covered() {}
+
+        @Retry
+        @Transactional
+        private void annotated() {}
+
+        @Retry
+        private void fetch() {}
+    }
+
+    private static List<String> warnings(Class<?> type) throws IOException {
+        return Files.readAllLines(Path.of("target/reknit/weave-tests.txt")).stream()
+                .filter(line -> line.contains(type.getName() + "."))
+                .toList();
+    }
+
+    @Test
+    void fallbackThatNoProxyIntercepts_isReportedWithItsAnnotations() throws IOException {
+        assertThat(warnings(Fallbacks.class))
+                .satisfiesExactlyInAnyOrder(
+                        line -> assertThat(line).contains("hidden() is private", "@Transactional"),
+                        line -> assertThat(line).contains("fixed() is final", "@Async"));
+    }
+
+    @Test
+    void retriedHelperInItsCallersTransaction_isReported() throws IOException {
+        assertThat(warnings(Helpers.class)).singleElement().asString().contains("post()", "transaction of book(List)");
+    }
+
     /** The starter gives each attempt a transaction of its own. */
     @Test
     void transactionalMethodsWithPolicies_getNoWarning() throws IOException {
@@ -41,7 +115,7 @@ class BuildWarningsTest {
 
         assertThat(report).anyMatch(line -> line.contains("withAlternate()"));
         assertThat(report)
-                .filteredOn(line -> line.contains("BuildWarningsTest"))
+                .filteredOn(line -> line.contains(Ledger.class.getName()))
                 .as("the heading of the class, and no warning")
                 .hasSize(1);
     }

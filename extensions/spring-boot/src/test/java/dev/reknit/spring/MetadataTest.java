@@ -3,12 +3,17 @@ package dev.reknit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.InUnit;
+import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Tracing;
+import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.view.Json;
+import dev.reknit.spring.internal.NamedConfiguration;
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,8 +27,14 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
-/** What IDEs complete is what the annotations have. {@code -Dreknit.write=true} writes the file anew. */
+/**
+ * IDEs complete the attributes that the annotations have. {@code -Dreknit.write=true} regenerates the metadata and
+ * {@link NamedConfiguration}, with descriptions from the annotations' javadoc; then run {@code spotless:apply}.
+ */
 class MetadataTest {
     private static final Path FILE = Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
 
@@ -32,12 +43,17 @@ class MetadataTest {
     @Test
     void completion_hasEachAttributeOfEachPolicy() throws IOException {
         add("reknit.enabled", Boolean.class.getName(), "Whether policies act at all.", true);
+        add(
+                "reknit.compatibility",
+                Compatibility.class.getName(),
+                "The library whose defaults apply. With resilience4j, the properties under resilience4j are read too.",
+                "none");
         add("reknit.overrides.order", String.class.getName(), "All policies, outermost first.", null);
-        addPolicies("reknit.configs.default.", " where the annotation leaves it out.");
-        addPolicies("reknit.overrides.", " of all methods, even where the annotation states it.");
+        addPolicies("reknit.configs.default.", "");
+        addPolicies("reknit.overrides.", " Overrides all annotations.");
         add("reknit.defaults", MAP, "The former name of reknit.overrides.", null);
         properties.get(properties.size() - 1).put("deprecation", Map.of("replacement", "reknit.overrides"));
-        add("reknit.configs", MAP, "Named configurations, which @Configured selects.", null);
+        add("reknit.configs", NAMED, "Named configurations, which @Configured selects.", null);
         add("reknit.web.rejections", Boolean.class.getName(), "Whether unhandled rejections become 429 and 503.", true);
         add(
                 "reknit.jdbc.atomic",
@@ -57,7 +73,7 @@ class MetadataTest {
                 null);
         add(
                 "reknit.methods",
-                MAP,
+                NAMED,
                 "Settings of single methods and classes, such as \"[com.acme.Mirror/fetch]\".",
                 null);
         add(
@@ -88,7 +104,7 @@ class MetadataTest {
                 null);
         add(
                 "reknit.cloud",
-                MAP,
+                NAMED,
                 "Circuit breakers of Spring Cloud by their ids: circuit-breaker.delay and others.",
                 null);
         add("reknit.tracing.enabled", Boolean.class.getName(), "Whether guarded calls are traced.", true);
@@ -118,11 +134,42 @@ class MetadataTest {
 
         if (Boolean.getBoolean("reknit.write")) {
             Files.writeString(FILE, metadata);
+            NamedConfigurationSource.write();
         }
+        // Rewording an annotation's javadoc need not regenerate the file.
+        String descriptions = "\"description\":\"([^\"\\\\]|\\\\.)*+\"";
+        assertThat(Files.readString(FILE).replaceAll(descriptions, ""))
+                .as(HOW)
+                .isEqualTo(metadata.replaceAll(descriptions, ""));
         assertThat(Files.readString(FILE))
-                .as("To write it anew, run this test with -Dreknit.write=true")
-                .isEqualTo(metadata);
+                .contains("The maximum number of retries after the first attempt")
+                .doesNotContain("{@", "\"description\":\"@");
     }
+
+    /** An IDE completes the keys of a map's values from the properties of their class, which Spring must bind too. */
+    @Test
+    void namedConfiguration_hasEachAttributeOfTheCallPolicies() {
+        for (Class<? extends Annotation> policy : NamedConfigurationSource.POLICIES) {
+            assertThat(NamedConfiguration.class.getRecordComponents())
+                    .filteredOn(each -> each.getName().equalsIgnoreCase(policy.getSimpleName()))
+                    .flatExtracting(each -> List.of(each.getType().getRecordComponents()))
+                    .map(each -> ((RecordComponent) each).getName())
+                    .as(HOW)
+                    .hasSameElementsAs(RuntimeKeys.attributes(policy));
+        }
+        Binder binder = new Binder(
+                new MapConfigurationPropertySource(Map.of("reknit.configs.bank.circuit-breaker.delay", "2s")));
+
+        assertThat(binder.bind("reknit.configs", Bindable.mapOf(String.class, NamedConfiguration.class))
+                        .get()
+                        .get("bank")
+                        .circuitBreaker()
+                        .delay())
+                .hasSeconds(2);
+    }
+
+    private static final String HOW = "To regenerate it, run this test with -Dreknit.write=true";
+    private static final String NAMED = "java.util.Map<java.lang.String," + NamedConfiguration.class.getName() + ">";
 
     private static final String MAP = "java.util.Map<java.lang.String, java.lang.Object>";
 
@@ -130,12 +177,15 @@ class MetadataTest {
         Environment.system().configuration().policies().all().forEach((name, annotation) -> {
             String policy = prefix + RuntimeKeys.kebab(name) + ".";
             add(policy + "enabled", Boolean.class.getName(), "Whether @" + name + " is enabled.", true);
+            if (annotation == Retry.class) {
+                add(policy + "max-attempts", Integer.class.getName(), NamedConfigurationSource.ATTEMPTS + scope, 4);
+            }
             Arrays.stream(annotation.getDeclaredMethods())
                     .sorted(Comparator.comparing(Method::getName))
                     .forEach(each -> add(
                             policy + RuntimeKeys.kebab(each.getName()),
                             type(each),
-                            "@" + name + "." + each.getName() + scope,
+                            NamedConfigurationSource.description(each) + scope,
                             value(each)));
         });
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the method that {@link dev.reknit.Fallback#fallbackMethod()} names. */
 final class FallbackMethods {
-    private static final String ATTRIBUTE = "fallbackMethod";
+    static final String ATTRIBUTE = "fallbackMethod";
     private static final Type THROWABLE = Type.getObjectType("java/lang/Throwable");
 
     private final Subject at;
@@ -126,6 +126,7 @@ final class FallbackMethods {
             return;
         }
         StandIn.check(at, problems, ATTRIBUTE, fallback);
+        FallbackAdvice.warn(at, problems, fallback);
         Type failure = failure(fallback);
         if (failure != null) {
             if (!failures.mayApplyTo(failure.getInternalName())) {

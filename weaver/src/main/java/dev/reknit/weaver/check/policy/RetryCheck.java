@@ -47,6 +47,7 @@ public final class RetryCheck implements Check {
             warnOfNoEffect(subject.declaration(), problems);
             warnOfWrites(subject, problems);
             Transactions.warnOfOneForAll(subject, problems);
+            Transactions.warnOfCallersTransaction(subject, problems);
             ReadOnceTypes.warn(subject, problems, "an attempt that has read it is the last, unless it can be rewound");
         }
     }

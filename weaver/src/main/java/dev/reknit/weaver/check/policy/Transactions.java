@@ -6,6 +6,8 @@ import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationModel.EnumValue;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +50,11 @@ final class Transactions {
 
     /** The simple name of the annotation, with its {@code @}; empty if there is no transaction around the method. */
     private static Optional<String> around(Subject subject) {
-        MethodModel method = subject.guarded();
+        return declaration(subject, subject.guarded()).flatMap(Transactions::name);
+    }
+
+    /** Returns the annotation that applies to a method of the subject's class, whatever its propagation is. */
+    private static Optional<AnnotationModel> declaration(Subject subject, MethodModel method) {
         List<ClassModel> types = new ArrayList<>(List.of(subject.type()));
         subject.hierarchy()
                 .names()
@@ -56,14 +63,14 @@ final class Transactions {
         for (ClassModel each : types) {
             Optional<AnnotationModel> found = each.method(method.name(), method.descriptor())
                     .flatMap(same -> new Transactions(subject.index()).find(same.annotations()));
-            if (found.isPresent()) {
-                return found.flatMap(Transactions::name);
+            if (found.isPresent() || method.has(Opcodes.ACC_PRIVATE)) {
+                return found; // A private method inherits no annotation, not even that of its class.
             }
         }
         for (ClassModel each : types) {
             Optional<AnnotationModel> found = new Transactions(subject.index()).find(each.annotations());
             if (found.isPresent()) {
-                return found.flatMap(Transactions::name);
+                return found;
             }
         }
         return Optional.empty();
@@ -74,7 +81,52 @@ final class Transactions {
      * attempt its own transaction.
      */
     static Optional<String> aroundAllAttempts(Subject subject) {
-        return around(subject).filter(any -> subject.index().find(STARTER).isEmpty());
+        return around(subject).filter(any -> !hasStarter(subject));
+    }
+
+    static boolean hasStarter(Subject subject) {
+        return subject.index().find(STARTER).isPresent();
+    }
+
+    /** Warns of a retried method without a transaction of its own that a transactional method of its class calls. */
+    static void warnOfCallersTransaction(Subject subject, Problems problems) {
+        MethodModel retried = subject.guarded();
+        if (!hasStarter(subject) || around(subject).isPresent()) {
+            return;
+        }
+        CodeUses code = new CodeUses(subject.index());
+        for (MethodModel each : subject.type().methods()) {
+            boolean writes = !each.isInitializer()
+                    && !each.isStatic()
+                    && !each.has(Opcodes.ACC_SYNTHETIC)
+                    && declaration(subject, each)
+                            .filter(found -> !Boolean.TRUE.equals(found.values().get("readOnly")))
+                            .flatMap(Transactions::name)
+                            .isPresent();
+            if (writes && calls(code, subject.type(), each, retried, new HashSet<>())) {
+                problems.warning(
+                        subject,
+                        "is retried inside the transaction of " + each.display()
+                                + ", so the rows of its failed attempts are committed; if it writes, "
+                                + (retried.isStatic() ? "make it an instance method and " : "")
+                                + "add @Transactional, and otherwise move it to another bean");
+                return;
+            }
+        }
+    }
+
+    /** Returns whether a method calls another of its class, directly or through further methods and lambdas. */
+    private static boolean calls(CodeUses code, ClassModel type, MethodModel from, MethodModel to, Set<Use> seen) {
+        for (Use each : code.of(new Use(false, type.name(), from.name(), from.descriptor()))) {
+            MethodModel next = !each.isField() && each.owner().equals(type.name()) && seen.add(each)
+                    ? type.method(each.name(), each.descriptor()).orElse(null)
+                    : null;
+            if (next != null
+                    && (each.member().equals(to.name() + to.descriptor()) || calls(code, type, next, to, seen))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Warns of a policy that repeats a call within the transaction of the failed attempt. */

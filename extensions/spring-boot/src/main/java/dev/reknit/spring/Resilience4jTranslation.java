@@ -1,0 +1,274 @@
+package dev.reknit.spring;
+
+import dev.reknit.runtime.config.Compatibility;
+import dev.reknit.runtime.config.Setting;
+import dev.reknit.runtime.config.SettingException;
+import dev.reknit.spring.Resilience4jProperties.Entry;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Converts the values of one Resilience4j instance to the settings of a policy. It leaves out what the instance does
+ * not set, for which {@link Compatibility} has the defaults. Where Resilience4j 2.4 disregards a key, so does this
+ * class.
+ */
+final class Resilience4jTranslation {
+    private static final Map<String, String> EXCEPTIONS = Map.of(
+            "io.github.resilience4j.circuitbreaker.CallNotPermittedException", "dev.reknit.CircuitBreakerOpenException",
+            "io.github.resilience4j.ratelimiter.RequestNotPermitted", "dev.reknit.RateLimitException",
+            "io.github.resilience4j.bulkhead.BulkheadFullException", "dev.reknit.BulkheadException");
+
+    private static final String EXPONENTIAL = "enable-exponential-backoff";
+    private static final String MULTIPLIER = "exponential-backoff-multiplier";
+    private static final String DEFAULT_MULTIPLIER = "1.5";
+    private static final String DEFAULT_RANDOM_FACTOR = "0.5";
+    private static final String LONGEST_QUEUE = "1000000";
+
+    private final String prefix;
+    private final Resilience4jModule module;
+    private final List<Entry> lineage;
+    private final @Nullable ClassLoader loader;
+    private final List<Setting> settings = new ArrayList<>();
+
+    /**
+     * Prepares the translation.
+     *
+     * @param lineage the instance and the configurations from which it inherits, nearest first
+     */
+    Resilience4jTranslation(String name, Resilience4jModule module, List<Entry> lineage, @Nullable ClassLoader loader) {
+        this.prefix = Compatibility.IMPORTED + name + "/" + module.policy + "/";
+        this.module = module;
+        this.lineage = lineage;
+        this.loader = loader;
+    }
+
+    /**
+     * Returns the settings.
+     *
+     * @throws SettingException if a value cannot be converted
+     */
+    List<Setting> settings() {
+        // Marks the instance as known, even if all its values are defaults.
+        settings.add(new Setting(prefix + "enabled", "true", "resilience4j." + module.property("instances")));
+        switch (module) {
+            case RETRY -> retry();
+            case CIRCUITBREAKER -> breaker();
+            case RATELIMITER -> {
+                copy("limit-for-period", "value", Resilience4jTranslation::count);
+                copy("limit-refresh-period", "window", each -> text(duration(each)));
+                copy("timeout-duration", "maxWait", each -> text(duration(each)));
+            }
+            case TIMELIMITER -> {
+                // Zero would mean no limit.
+                copy("timeout-duration", "value", each -> duration(each).isZero() ? "1ns" : text(duration(each)));
+                copy("cancel-running-future", "mode", each -> isOn(each) ? "INTERRUPT" : "DETACH");
+            }
+            case BULKHEAD -> {
+                copy("max-concurrent-calls", "value", Resilience4jTranslation::count);
+                copy("max-wait-duration", "maxWait", each -> text(duration(each)));
+                copy(
+                        "max-wait-duration",
+                        "waitingTaskQueue",
+                        each -> duration(each).isZero() ? "0" : LONGEST_QUEUE);
+            }
+        }
+        return settings;
+    }
+
+    private void retry() {
+        copy("max-attempts", "maxAttempts", Resilience4jTranslation::count);
+        copy("retry-exceptions", "retryOn", each -> each.value().isEmpty() ? "java.lang.Exception" : classes(each));
+        copy("ignore-exceptions", "abortOn", this::classes);
+        // The entry that sets the wait decides on the backoff, by its own keys and those that it inherits.
+        List<Entry> from = from("wait-duration");
+        Setting wait = find(from, "wait-duration");
+        if (wait == null) {
+            return;
+        }
+        Setting exponential = find(from, EXPONENTIAL);
+        Setting random = find(from, "enable-randomized-wait");
+        Setting multiplier = find(from, MULTIPLIER);
+        Setting factor = find(from.subList(0, 1), "randomized-wait-factor");
+        Setting longest = find(from, "exponential-max-wait-duration");
+        // Resilience4j passes these optional values by position, so each counts only if those before it are set.
+        factor = isOn(exponential) && multiplier == null ? null : factor;
+        longest = !isOn(exponential) || multiplier == null || (isOn(random) && factor == null) ? null : longest;
+        delays(wait, longest);
+        if (exponential != null && isOn(exponential)) {
+            add("backoff", "EXPONENTIAL", exponential);
+        }
+        if (multiplier != null && isOn(exponential)) {
+            add("factor", decimal(multiplier).toPlainString(), multiplier);
+        }
+        if (random != null && isOn(random)) {
+            add(
+                    "jitterRatio",
+                    factor == null ? DEFAULT_RANDOM_FACTOR : decimal(factor).toPlainString(),
+                    random);
+        }
+    }
+
+    private void breaker() {
+        copy("failure-rate-threshold", "failureRatio", Resilience4jTranslation::ratio);
+        copy("sliding-window-type", "window", Resilience4jTranslation::window);
+        copy("sliding-window-size", "requestVolumeThreshold", Resilience4jTranslation::count);
+        copy("sliding-window-size", "windowDuration", each -> count(each) + "s");
+        copy("minimum-number-of-calls", "minimumCalls", Resilience4jTranslation::count);
+        copy("permitted-number-of-calls-in-half-open-state", "successThreshold", Resilience4jTranslation::count);
+        copy("slow-call-rate-threshold", "slowCallRatio", Resilience4jTranslation::ratio);
+        copy("slow-call-duration-threshold", "slowCall", each -> text(duration(each)));
+        if (find(lineage, "slow-call-duration-threshold") == null) {
+            copy("slow-call-rate-threshold", "slowCall", each -> "60s");
+        }
+        copy("record-exceptions", "failOn", this::recorded);
+        copy("ignore-exceptions", "skipOn", this::classes);
+        // The entry that sets the wait decides on the backoff, by its own keys alone.
+        List<Entry> from = from("wait-duration-in-open-state");
+        Setting wait = find(from, "wait-duration-in-open-state");
+        if (wait == null) {
+            return;
+        }
+        List<Entry> own = from.subList(0, 1);
+        Setting exponential = find(own, EXPONENTIAL);
+        Setting multiplier = isOn(exponential) ? find(own, MULTIPLIER) : null;
+        delays(wait, multiplier == null ? null : find(own, "exponential-max-wait-duration-in-open-state"));
+        if (exponential != null && isOn(exponential)) {
+            add(
+                    "delayFactor",
+                    multiplier == null
+                            ? DEFAULT_MULTIPLIER
+                            : decimal(multiplier).toPlainString(),
+                    exponential);
+        }
+    }
+
+    private void delays(Setting first, @Nullable Setting longest) {
+        Setting shorter = longest != null && duration(longest).compareTo(duration(first)) < 0 ? longest : first;
+        add("delay", text(duration(shorter)), shorter);
+        if (longest != null) {
+            add("maxDelay", text(duration(longest)), longest);
+        }
+    }
+
+    /** Converts {@code recordExceptions}. A breaker counts a rejection only if its own class is listed. */
+    private String recorded(Setting list) {
+        String listed = list.value().isEmpty() ? Throwable.class.getName() : classes(list);
+        boolean coversRejections = StringUtils.commaDelimitedListToSet(listed).stream()
+                .anyMatch(each -> ClassUtils.resolveClassName(each, loader).isAssignableFrom(RuntimeException.class));
+        return coversRejections ? listed + "," + Compatibility.REJECTIONS : listed;
+    }
+
+    private String classes(Setting list) {
+        Set<String> names = new LinkedHashSet<>();
+        for (String each : StringUtils.tokenizeToStringArray(list.value(), ",")) {
+            try {
+                // Spring also accepts a dot before the name of a nested class.
+                names.add(ClassUtils.forName(EXCEPTIONS.getOrDefault(each, each), loader)
+                        .getName());
+            } catch (ClassNotFoundException | LinkageError missing) {
+                throw new SettingException(list, "there is no class " + each + "; correct the name, or remove it");
+            }
+        }
+        return String.join(",", names);
+    }
+
+    private void copy(String key, String attribute, Function<Setting, String> conversion) {
+        Setting found = find(lineage, key);
+        if (found != null) {
+            add(attribute, conversion.apply(found), found);
+        }
+    }
+
+    private void add(String attribute, String value, Setting from) {
+        settings.add(new Setting(prefix + attribute, value, from.key() + " in " + from.origin()));
+    }
+
+    /** Returns the lineage from the nearest entry that sets a key; empty if none does. */
+    private List<Entry> from(String key) {
+        return lineage.stream()
+                .dropWhile(each -> find(List.of(each), key) == null)
+                .toList();
+    }
+
+    /** Returns the nearest value of a key. An empty list is a value, whereas an empty number or duration is none. */
+    private static @Nullable Setting find(List<Entry> entries, String key) {
+        for (Entry each : entries) {
+            Setting found = each.values().get(key);
+            if (found != null && (!found.value().isEmpty() || key.endsWith("-exceptions"))) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private static boolean isOn(@Nullable Setting flag) {
+        return flag != null && convert(flag, Boolean.class, "true or false");
+    }
+
+    private static String count(Setting setting) {
+        String allowed = "a whole number, 1 or more";
+        int count = convert(setting, Integer.class, allowed);
+        if (count < 1) {
+            throw new SettingException(setting, "allowed: " + allowed);
+        }
+        return Integer.toString(count);
+    }
+
+    private static BigDecimal decimal(Setting setting) {
+        return convert(setting, BigDecimal.class, "a number").stripTrailingZeros();
+    }
+
+    private static String ratio(Setting percentage) {
+        BigDecimal value = decimal(percentage);
+        if (value.doubleValue() < 1 || value.doubleValue() > 100) {
+            throw new SettingException(percentage, "allowed: a percentage from 1 to 100");
+        }
+        return value.movePointLeft(2).toPlainString();
+    }
+
+    private static String window(Setting type) {
+        return switch (RuntimeKeys.uniform(type.value())) {
+            case "countbased" -> "COUNT";
+            case "timebased" -> "TIME";
+            default -> throw new SettingException(type, "allowed: COUNT_BASED or TIME_BASED");
+        };
+    }
+
+    private static Duration duration(Setting setting) {
+        String allowed = "a duration such as 500ms, 2s or PT1M, or milliseconds; not negative";
+        Duration duration = convert(setting, Duration.class, allowed);
+        if (duration.isNegative()) {
+            throw new SettingException(setting, "allowed: " + allowed);
+        }
+        return duration;
+    }
+
+    private static String text(Duration duration) {
+        return duration.toNanosPart() % 1_000_000 == 0 ? duration.toMillis() + "ms" : duration.toNanos() + "ns";
+    }
+
+    /** Converts a value as Spring Boot does when it binds properties. */
+    static <T> T convert(Setting setting, Class<T> type, String allowed) {
+        T value;
+        try {
+            value = ApplicationConversionService.getSharedInstance().convert(setting.value(), type);
+        } catch (ConversionException malformed) {
+            value = null;
+        }
+        if (value == null) {
+            throw new SettingException(setting, "allowed: " + allowed);
+        }
+        return value;
+    }
+}

@@ -1,0 +1,232 @@
+package dev.reknit.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.reknit.CircuitBreaker;
+import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.Configured;
+import dev.reknit.Retry;
+import dev.reknit.Timeout;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+
+/** The settings and defaults of other libraries. {@code scenarios/migration} compares them with the real ones. */
+@ExtendWith(OutputCaptureExtension.class)
+class CompatibilityTest {
+    private static final String INSTANCE = "resilience4j.retry.instances.slow-bank.";
+
+    private final ApplicationContextRunner plain = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(ReknitAutoConfiguration.class))
+            .withBean(Bank.class);
+    private final ApplicationContextRunner migrated = plain.withPropertyValues(
+            "reknit.compatibility=resilience4j", "resilience4j.retry.configs.default.waitDuration=0");
+
+    static class Bank {
+        @Retry(name = "slow-bank")
+        void named(Runnable call) {
+            call.run();
+        }
+
+        @Retry(name = "other")
+        void other(Runnable call) {
+            call.run();
+        }
+
+        @Configured("slow-bank")
+        @Retry(delay = 0, jitter = 0)
+        void configured(Runnable call) {
+            call.run();
+        }
+
+        @CircuitBreaker(name = "bank")
+        void guarded(Runnable call) {
+            call.run();
+        }
+    }
+
+    private static int attempts(Consumer<Runnable> method) {
+        AtomicInteger attempts = new AtomicInteger();
+        catchThrowable(() -> method.accept(() -> {
+            attempts.incrementAndGet();
+            throw new IllegalStateException();
+        }));
+        return attempts.get();
+    }
+
+    private static void expect(ApplicationContextRunner runner, int named, int other, int configured) {
+        runner.run(context -> {
+            Bank bank = context.getBean(Bank.class);
+            assertThat(new int[] {attempts(bank::named), attempts(bank::other), attempts(bank::configured)})
+                    .containsExactly(named, other, configured);
+        });
+    }
+
+    private static ApplicationContextRunner withVariable(ApplicationContextRunner runner, String name, String value) {
+        return runner.withInitializer(context -> context.getEnvironment()
+                .getPropertySources()
+                .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", Map.of(name, value))));
+    }
+
+    private static void fails(ApplicationContextRunner runner, String... parts) {
+        runner.run(context -> assertThat(context).getFailure().hasMessageContainingAll(parts));
+    }
+
+    @Test
+    void instance_appliesByNameOrConfiguration_andAHealthyStartLogsNothing(CapturedOutput log) {
+        migrated.withPropertyValues(INSTANCE + "maxAttempts=${tries:5}")
+                .run(context -> assertThat(log).doesNotContain("code="));
+        expect(migrated.withPropertyValues(INSTANCE + "maxAttempts=${tries:5}"), 5, 3, 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SLOWBANK_MAXATTEMPTS", "SLOW_BANK_MAX_ATTEMPTS"})
+    void variable_overridesTheFile(String end, CapturedOutput log) {
+        expect(
+                withVariable(
+                        migrated.withPropertyValues(INSTANCE + "max-attempts=5"),
+                        "RESILIENCE4J_RETRY_INSTANCES_" + end,
+                        "2"),
+                2,
+                3,
+                2);
+        assertThat(log).doesNotContain("SPRING_RESILIENCE4J");
+    }
+
+    @Test
+    void ownKeys_win(CapturedOutput log) {
+        ApplicationContextRunner five = migrated.withPropertyValues(INSTANCE + "maxAttempts=5");
+        expect(five.withPropertyValues("reknit.configs.slow-bank.retry.max-retries=1"), 2, 3, 2);
+        expect(five.withPropertyValues("reknit.configs.other.retry.enabled=false"), 5, 1, 5);
+        expect(five.withPropertyValues("reknit.configs.default.retry.max-attempts=6"), 6, 6, 6);
+        assertThat(log).doesNotContain("SPRING_NAME_UNUSED");
+    }
+
+    @Test
+    void withoutAnyKey_breakerHasTheWindowOfResilience4j() {
+        migrated.run(context -> {
+            Bank bank = context.getBean(Bank.class);
+            for (int i = 0; i < 100; i++) {
+                assertThat(attempts(bank::guarded)).isOne();
+            }
+            assertThatThrownBy(() -> bank.guarded(() -> {})).isInstanceOf(CircuitBreakerOpenException.class);
+        });
+    }
+
+    @Test
+    void springRetry_selectsItsDefaults() {
+        plain.withPropertyValues("reknit.compatibility=spring-retry")
+                .run(context -> assertThat(attempts(context.getBean(Bank.class)::configured))
+                        .isEqualTo(3));
+    }
+
+    @Test
+    void notTurnedOn_keysAreReported(CapturedOutput log) {
+        plain.withPropertyValues(INSTANCE + "maxAttempts=2")
+                .run(context -> assertThat(attempts(context.getBean(Bank.class)::configured))
+                        .isEqualTo(4));
+        assertThat(log).containsOnlyOnce("SPRING_RESILIENCE4J_NOT_READ").contains(INSTANCE + "maxattempts");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "resilience4j.retry.instances.bank.max-atempts, check the spelling",
+        "resilience4j.circuitbreaker.configs.default.allow-health-indicator-to-fail, reknit.health.breakers",
+        "resilience4j.thread-pool-bulkhead.instances.bank.queue-capacity, @Async"
+    })
+    void keyWithoutCounterpart_isLogged(String key, String remedy, CapturedOutput log) {
+        migrated.withPropertyValues(key + "=1")
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(log).containsOnlyOnce("SPRING_RESILIENCE4J_UNSUPPORTED").contains(key, remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "retry.instances.bank.retry-exception-predicate, com.acme.Busy, @Classify(retryIf)",
+        "circuitbreaker.configs.default.initial-state, DISABLED, has no counterpart",
+        "retry.instances.bank.base-config, missing, no such configuration",
+        "retry.configs.loop.base-config, loop, cycle",
+        "retry.instances.bank.max-attempts, 0, 1 or more",
+        "retry.instances.bank.max-attempts, ${missing}, unresolved",
+        "retry.instances.bank.wait-duration, soon, a duration",
+        "retry.instances.bank.retry-exceptions, com.acme.Missing, no class com.acme.Missing",
+        "circuitbreaker.instances.bank.failure-rate-threshold, 0.5, percentage",
+        "circuitbreaker.circuit-breaker-aspect-order, 1, reknit.overrides.order"
+    })
+    void keyThatWouldChangeCalls_failsTheStart(String key, String value, String remedy) {
+        fails(migrated.withPropertyValues("resilience4j." + key + "=" + value), key, remedy);
+    }
+
+    static class Tenants {
+        @Retry(name = "#tenant")
+        void call(String tenant) {}
+    }
+
+    @Test
+    void expressionAsName_failsTheStart() {
+        fails(migrated.withBean(Tenants.class), "#tenant", "not evaluated");
+    }
+
+    @Test
+    void maxAttempts_isOneMoreThanMaxRetries_andTheStrongerSourceWins() {
+        String attempts = "reknit.configs.slow-bank.retry.max-attempts=";
+        String retries = "reknit.configs.slow-bank.retry.max-retries=";
+        ApplicationContextRunner quick = plain.withPropertyValues("reknit.overrides.retry.jitter=0");
+
+        expect(quick.withPropertyValues("tries=2", attempts + "${tries}"), 4, 4, 2);
+        expect(
+                withVariable(quick.withPropertyValues(retries + 7), "REKNIT_CONFIGS_SLOWBANK_RETRY_MAXATTEMPTS", "2"),
+                4,
+                4,
+                2);
+        expect(
+                withVariable(quick.withPropertyValues(attempts + 7), "REKNIT_CONFIGS_SLOWBANK_RETRY_MAXRETRIES", "2"),
+                4,
+                4,
+                3);
+        fails(quick.withPropertyValues(attempts + 0), "max-attempts", "1 or more");
+        fails(quick.withPropertyValues(attempts + 2, retries + 1), "max-attempts", "max-retries", "remove one");
+    }
+
+    @EnableTransactionManagement
+    static class Ledger {
+        @Transactional
+        @Timeout
+        public void post() {}
+    }
+
+    @Test
+    void modeThatLeavesTheThread_isRejectedForATransactionalMethod() {
+        ApplicationContextRunner abandoning = plain.withUserConfiguration(Ledger.class, Rows.class)
+                .withPropertyValues("reknit.configs.default.timeout.mode=abandon");
+
+        fails(abandoning, "Ledger.post", "@Timeout");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2.7.18, false", "3.0.2, false", "3.3.13, false", "3.4.0, true", "3.5.7, true", "4.2.0, true", ", true"
+    })
+    void oldSpringBoot_isRejectedWithTheSupportedVersions(String version, boolean runs) {
+        Throwable failure = catchThrowable(() -> BootVersion.check(version));
+
+        if (runs) {
+            assertThat(failure).isNull();
+        } else {
+            assertThat(failure).hasMessageContainingAll(version, "3.5 and 4.x");
+        }
+    }
+}
