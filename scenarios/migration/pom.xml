@@ -12,6 +12,10 @@
     <name>Reknit: scenarios, the migration pages</name>
     <description>Runs the examples of the migration pages with Reknit and with the other library, and compares them.</description>
 
+    <properties>
+        <rewrite.version>8.89.0</rewrite.version>
+    </properties>
+
     <dependencyManagement>
         <dependencies>
             <dependency>
@@ -51,6 +55,23 @@
             <groupId>org.springframework.retry</groupId>
             <artifactId>spring-retry</artifactId>
             <version>2.0.13</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.openrewrite</groupId>
+            <artifactId>rewrite-java-17</artifactId>
+            <version>${rewrite.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.openrewrite</groupId>
+            <artifactId>rewrite-maven</artifactId>
+            <version>${rewrite.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-testkit</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>

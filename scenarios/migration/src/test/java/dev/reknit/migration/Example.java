@@ -26,6 +26,8 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.DefaultResourceLoader;
 
 /** A Spring Boot application that consists of the Java and YAML blocks of a page that are marked with one library. */
@@ -61,18 +63,36 @@ final class Example implements AutoCloseable {
     private final URLClassLoader loader;
     private final ConfigurableApplicationContext context;
 
+    /** Starts the examples of a page. Reknit's application keeps the settings of the library that it replaces. */
     Example(String page, String library, Path temporary) throws Exception {
-        String text = Files.readString(Path.of("../../docs", page));
+        this(
+                library,
+                blocks(page, "java " + library),
+                String.join("", blocks(page, library.equals("reknit") ? "yaml \\S+" : "yaml " + library)),
+                Map.of(),
+                temporary);
+    }
+
+    /**
+     * Starts an application.
+     *
+     * @param blocks the classes of its beans, without imports
+     * @param variables its environment variables
+     */
+    Example(String library, List<String> blocks, String settings, Map<String, Object> variables, Path temporary)
+            throws Exception {
         Path folder = Files.createDirectory(temporary.resolve(library));
-        List<String> blocks = blocks(text, "java " + library);
         Path classes = weave(compile(source(library, blocks), folder));
-        Path yaml =
-                Files.writeString(folder.resolve("application.yml"), String.join("", blocks(text, "yaml " + library)));
+        Path yaml = Files.writeString(folder.resolve("application.yml"), settings);
 
         loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, Example.class.getClassLoader());
         SpringApplication application =
                 new SpringApplication(new DefaultResourceLoader(loader), loader.loadClass("example.Application"));
         application.setBannerMode(Banner.Mode.OFF);
+        StandardEnvironment environment = new StandardEnvironment();
+        String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        environment.getPropertySources().replace(name, new SystemEnvironmentPropertySource(name, variables));
+        application.setEnvironment(environment);
         context = application.run(
                 "--spring.config.location=" + yaml.toUri(),
                 "--logging.level.root=error",
@@ -81,19 +101,25 @@ final class Example implements AutoCloseable {
                         + (library.equals("reknit") ? "" : "dev.reknit.spring.ReknitAutoConfiguration"));
     }
 
-    private static List<String> blocks(String page, String kind) {
+    static List<String> blocks(String page, String kind) throws IOException {
         return Pattern.compile("(?ms)^```" + kind + "\\n(.*?)^```$")
-                .matcher(page)
+                .matcher(Files.readString(Path.of("../../docs", page)))
                 .results()
                 .map(each -> each.group(1))
                 .toList();
     }
 
-    private static String source(String library, List<String> blocks) {
-        StringBuilder source = new StringBuilder("package example;");
+    /** Returns the package and the imports for the examples of a library. */
+    static String header(String library) {
+        StringBuilder header = new StringBuilder("package example;\n\n");
         for (String each : (COMMON + " " + IMPORTS.get(library)).split(" ")) {
-            source.append("import ").append(each).append(';');
+            header.append("import ").append(each).append(";\n");
         }
+        return header + "\n";
+    }
+
+    private static String source(String library, List<String> blocks) {
+        StringBuilder source = new StringBuilder(header(library));
         List<String> beans = new ArrayList<>();
         for (String each : blocks) {
             Matcher name = Pattern.compile("(?m)^class (\\w+)").matcher(each);
@@ -107,18 +133,22 @@ final class Example implements AutoCloseable {
     }
 
     private static Path compile(String source, Path folder) throws IOException {
+        assertThat(errors(source, folder)).isEmpty();
+        return folder.resolve("classes");
+    }
+
+    /** Compiles a source into an empty folder, and returns the compiler's messages; empty if it succeeds. */
+    static String errors(String source, Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("Application.java"), source);
         Path classes = Files.createDirectory(folder.resolve("classes"));
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
         StringWriter errors = new StringWriter();
         try (var files = javac.getStandardFileManager(null, null, null)) {
             List<String> options = List.of("-d", classes.toString(), "-proc:none", "-parameters");
-            assertThat(javac.getTask(errors, files, null, options, null, files.getJavaFileObjects(file))
-                            .call())
-                    .as(errors.toString())
-                    .isTrue();
+            boolean compiled = javac.getTask(errors, files, null, options, null, files.getJavaFileObjects(file))
+                    .call();
+            return compiled ? "" : errors.toString();
         }
-        return classes;
     }
 
     private static Path weave(Path classes) throws IOException {
@@ -135,6 +165,21 @@ final class Example implements AutoCloseable {
 
     /** Calls a method such as {@code Prices.price}, and returns its result or the name of its exception. */
     String call(String name, Object server) {
+        return outcome(start(name, server));
+    }
+
+    /** Waits for a call, and returns its result or the name of its exception. */
+    static String outcome(CompletableFuture<?> call) {
+        try {
+            return String.valueOf(call.join());
+        } catch (CompletionException failed) {
+            String failure = failed.getCause().getClass().getSimpleName();
+            return COUNTERPARTS.getOrDefault(failure, failure);
+        }
+    }
+
+    /** Calls a method, without waiting for a future that it returns. */
+    CompletableFuture<?> start(String name, Object server) {
         String[] parts = name.split("\\.");
         try {
             Class<?> type = loader.loadClass("example." + parts[0]);
@@ -144,10 +189,9 @@ final class Example implements AutoCloseable {
                     .orElseThrow();
             method.setAccessible(true);
             Object result = method.invoke(context.getBean(type), server);
-            return String.valueOf(result instanceof CompletableFuture<?> future ? future.join() : result);
-        } catch (InvocationTargetException | CompletionException failed) {
-            String failure = failed.getCause().getClass().getSimpleName();
-            return COUNTERPARTS.getOrDefault(failure, failure);
+            return result instanceof CompletableFuture<?> future ? future : CompletableFuture.completedFuture(result);
+        } catch (InvocationTargetException failed) {
+            return CompletableFuture.failedFuture(failed.getCause());
         } catch (ReflectiveOperationException missing) {
             throw new AssertionError(missing);
         }

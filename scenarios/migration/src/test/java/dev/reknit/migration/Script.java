@@ -15,7 +15,7 @@ final class Script implements Callable<String> {
     private final String letters;
     private int attempts;
 
-    private Script(String letters) {
+    Script(String letters) {
         this.letters = letters;
     }
 

@@ -36,6 +36,7 @@ class SpringRetryTest {
 
     @ParameterizedTest
     @CsvSource({
+        "false, Rates.rate, 4 1.08",
         "false, Prices.price, 3 995",
         "false, Quotes.read, 4 IOException",
         "true, Stock.count, 4 IOException",
