@@ -4,10 +4,11 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Configured;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Setting;
+import dev.reknit.runtime.config.Validity;
+import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import java.lang.annotation.Annotation;
@@ -84,8 +85,8 @@ final class ConfiguredNames {
     private boolean isSelectedByPolicies(String name) {
         String prefix = RuntimeKeys.canonical(Defaults.CONFIGS + name + "/");
         return settings.stream()
-                        .anyMatch(each ->
-                                each.key().equals(Compatibility.KEY) && Compatibility.of(each) != Compatibility.NONE)
+                        .anyMatch(each -> each.key().equals(Compatibility.KEY)
+                                && Validity.compatibility(each) != Compatibility.NONE)
                 && settings.stream()
                         .filter(each -> RuntimeKeys.canonical(each.key()).startsWith(prefix))
                         .map(each -> each.key().split("/", -1))

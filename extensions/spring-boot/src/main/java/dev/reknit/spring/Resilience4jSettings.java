@@ -1,10 +1,11 @@
 package dev.reknit.spring;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.config.Validity;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.spring.Resilience4jProperties.Entry;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ final class Resilience4jSettings {
             imported.add(selected);
         }
         Resilience4jProperties properties = new Resilience4jProperties(context.getEnvironment());
-        if (Compatibility.of(selected) != Compatibility.RESILIENCE4J) {
+        if (Validity.compatibility(selected) != Compatibility.RESILIENCE4J) {
             if (!ClassUtils.isPresent("io.github.resilience4j.core.Registry", loader)) {
                 properties.unread().stream()
                         .findFirst()
@@ -94,7 +95,7 @@ final class Resilience4jSettings {
 
     /** Returns the library that an environment's settings select. */
     static Compatibility compatibility(Environment environment, @Nullable ClassLoader loader) {
-        return Compatibility.of(setting(environment, Compatibility.KEY, loader));
+        return Validity.compatibility(setting(environment, Compatibility.KEY, loader));
     }
 
     private static @Nullable Setting setting(Environment environment, String key, @Nullable ClassLoader loader) {

@@ -1,8 +1,8 @@
 package dev.reknit.spring;
 
-import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.spring.Resilience4jProperties.Entry;
 import java.math.BigDecimal;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package dev.reknit.spring;
 
 import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.config.Compatibility;
 import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Spelling;
+import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;
 import java.lang.annotation.Annotation;

@@ -1,10 +1,10 @@
 package dev.reknit.spring;
 
-import dev.reknit.runtime.config.MaxAttempts;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.LocationKeys;
+import dev.reknit.runtime.internal.MaxAttempts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

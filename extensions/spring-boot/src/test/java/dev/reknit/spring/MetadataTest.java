@@ -6,7 +6,7 @@ import dev.reknit.InUnit;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Tracing;
-import dev.reknit.runtime.config.Compatibility;
+import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.view.Json;
 import dev.reknit.spring.internal.NamedConfiguration;

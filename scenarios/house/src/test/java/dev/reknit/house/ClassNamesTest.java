@@ -31,6 +31,16 @@ class ClassNamesTest {
             .collect(Collectors.toMap(
                     each -> each.path().replaceFirst(".*/(dev/reknit/.*)\\.java", "$1"), Source::text, String::concat));
 
+    private static final String RECIPES = "/META-INF/rewrite/";
+
+    /** The names of OpenRewrite recipes, and the type that one of them uses between two steps. */
+    private static final List<String> NO_CLASSES = Stream.concat(
+                    Stream.of("dev.reknit.Retryable"),
+                    MAIN.stream()
+                            .filter(each -> each.path().contains(RECIPES))
+                            .flatMap(each -> matches(Pattern.compile("(?m)(?<=^name: ).*"), each.text())))
+            .toList();
+
     @Test
     void namedClasses_exist() {
         assertThat(MAIN.stream().flatMap(ClassNamesTest::missingIn)).isEmpty();
@@ -60,7 +70,7 @@ class ClassNamesTest {
                 ? matches(STRING, withConstantsFolded(source.text()))
                 : Stream.of(source.name(), source.text());
         return strings.flatMap(each -> matches(NAME, each))
-                .filter(name -> !exists(name))
+                .filter(name -> !exists(name) && !(source.path().contains(RECIPES) && NO_CLASSES.contains(name)))
                 .map(name -> source.path() + ": " + name);
     }
 

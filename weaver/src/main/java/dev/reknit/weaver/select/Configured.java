@@ -1,7 +1,6 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.config.Defaults;
-import dev.reknit.runtime.config.MaxAttempts;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
@@ -9,6 +8,7 @@ import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.config.Validity;
 import dev.reknit.runtime.config.Values;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.internal.MaxAttempts;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;

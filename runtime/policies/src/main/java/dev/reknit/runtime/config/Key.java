@@ -1,5 +1,7 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.Compatibility;
+import dev.reknit.runtime.internal.MaxAttempts;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;

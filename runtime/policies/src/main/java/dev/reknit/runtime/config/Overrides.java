@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.TimeoutException;
+import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.internal.ForeignFailures;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
@@ -170,7 +171,7 @@ public final class Overrides {
      * @throws SettingException if the setting names none
      */
     public Compatibility compatibility() {
-        return Compatibility.of(find(List.of(Compatibility.KEY)));
+        return Validity.compatibility(find(List.of(Compatibility.KEY)));
     }
 
     /** Returns the name that selects a policy's imported settings: its own, or else that of the configuration. */
@@ -195,7 +196,8 @@ public final class Overrides {
         String prefix = Compatibility.IMPORTED + (known ? instance : Compatibility.ANY_NAME) + "/";
         return key -> {
             Setting found = settings.find(List.of(prefix + key));
-            return found != null ? found : library.defaultOf(key);
+            String value = found == null ? library.defaultOf(key) : null;
+            return value == null ? found : new Setting(key, value, "default of " + library.text());
         };
     }
 

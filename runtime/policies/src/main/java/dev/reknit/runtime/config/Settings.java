@@ -1,5 +1,6 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.MaxAttempts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

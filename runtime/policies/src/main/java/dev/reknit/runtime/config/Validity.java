@@ -1,5 +1,6 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.Compatibility;
 import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ public final class Validity {
             case Key.ENABLED, Key.NON_FALLBACK -> Values.flag(setting);
             case Key.ORDER -> Orders.parse(setting, policies);
             case Key.POLL -> pollNanos(setting);
-            case Compatibility.KEY -> Compatibility.of(setting);
+            case Compatibility.KEY -> compatibility(setting);
             case Key.STORE, Key.CONFIGURATION -> {}
             default -> {
                 Method attribute = policies.attribute(key).orElseThrow();
@@ -39,6 +40,23 @@ public final class Validity {
             }
         }
         return key;
+    }
+
+    /**
+     * Parses the setting of {@link Compatibility#KEY}, which is null if the key is not set.
+     *
+     * @throws SettingException if the value names no library
+     */
+    public static Compatibility compatibility(@Nullable Setting setting) {
+        if (setting == null) {
+            return Compatibility.NONE;
+        }
+        for (Compatibility each : Compatibility.values()) {
+            if (each.text().equalsIgnoreCase(setting.value().strip().replace('_', '-'))) {
+                return each;
+            }
+        }
+        throw new SettingException(setting, "allowed: resilience4j, spring-retry or none");
     }
 
     /** Returns the polling interval of the file; 0 for never. */

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.InUnit;
+import dev.reknit.runtime.internal.MaxAttempts;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;

@@ -1,14 +1,10 @@
-package dev.reknit.runtime.config;
+package dev.reknit.runtime.internal;
 
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The library whose defaults replace the built-in ones, for an application that was migrated from it.
- *
- * @hidden Internal; not part of the API.
- */
+/** The library whose defaults replace the built-in ones, for an application that was migrated from it. */
 public enum Compatibility {
     /** Reknit's own defaults. */
     NONE,
@@ -59,31 +55,13 @@ public enum Compatibility {
             "Retry/maxDelay", "30s",
             "Retry/maxDuration", "0");
 
-    /**
-     * Parses the setting of {@link #KEY}, which is null if the key is not set.
-     *
-     * @throws SettingException if the value names no library
-     */
-    public static Compatibility of(@Nullable Setting setting) {
-        if (setting == null) {
-            return NONE;
-        }
-        for (Compatibility each : values()) {
-            if (each.text().equalsIgnoreCase(setting.value().strip().replace('_', '-'))) {
-                return each;
-            }
-        }
-        throw new SettingException(setting, "allowed: resilience4j, spring-retry or none");
-    }
-
     /** Returns the library's default for a key such as {@code Retry/delay}; null if it is the built-in one. */
-    @Nullable
-    Setting defaultOf(String key) {
-        String value = this == NONE ? null : (this == RESILIENCE4J ? OF_RESILIENCE4J : OF_SPRING_RETRY).get(key);
-        return value == null ? null : new Setting(key, value, "default of " + text());
+    public @Nullable String defaultOf(String key) {
+        return this == NONE ? null : (this == RESILIENCE4J ? OF_RESILIENCE4J : OF_SPRING_RETRY).get(key);
     }
 
-    private String text() {
+    /** Returns the value of {@link #KEY} that selects this library. */
+    public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -1,12 +1,10 @@
-package dev.reknit.runtime.config;
+package dev.reknit.runtime.internal;
 
 import org.jspecify.annotations.Nullable;
 
 /**
  * The key {@code Retry/maxAttempts}, which sets {@code maxRetries} by a number that includes the first attempt. A
  * placeholder or an environment variable cannot subtract one.
- *
- * @hidden Internal; not part of the API.
  */
 public final class MaxAttempts {
     /** The end of a key that counts attempts. */
@@ -31,7 +29,12 @@ public final class MaxAttempts {
         return isKey(key) ? key.substring(0, key.length() - KEY.length()) + RETRIES : key;
     }
 
-    static int retries(int attempts) {
+    /**
+     * Converts a number of attempts.
+     *
+     * @throws IllegalArgumentException if it is below 1
+     */
+    public static int retries(int attempts) {
         if (attempts < 1) {
             throw new IllegalArgumentException("allowed: 1 or more, since the first attempt is included");
         }
