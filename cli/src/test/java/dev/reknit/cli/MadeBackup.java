@@ -8,6 +8,7 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.KeyRing;
+import dev.reknit.runtime.store.StoreLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ final class MadeBackup {
                         new ArrayList<>(List.of("restore", target, "--backup", backup.number(), "--to", scratch));
                 restore.addAll(keys);
                 assertThat(Shelf.run(restore.toArray()).err()).isEmpty();
-                compare(backup, scratch);
+                compare(backup, Path.of(backup.isStore() ? arguments.get(1) : backup.source()), scratch);
             } finally {
                 Scratch.delete(scratch);
             }
@@ -43,8 +44,7 @@ final class MadeBackup {
         }
     }
 
-    private static void compare(Backup backup, Path restored) throws IOException {
-        Path source = Path.of(backup.source());
+    private static void compare(Backup backup, Path source, Path restored) throws IOException {
         if (backup.excluded().isEmpty() && backup.missed().isEmpty()) {
             assertThat(files(restored)).isEqualTo(files(source));
         }
@@ -54,10 +54,14 @@ final class MadeBackup {
 
     private static List<Path> files(Path folder) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(each -> Files.isRegularFile(each) && !each.endsWith("lock") && !each.endsWith("copy-id"))
+            return all.filter(each -> Files.isRegularFile(each) && !isBookkeeping("" + each.getFileName()))
                     .map(folder::relativize)
                     .sorted()
                     .toList();
         }
+    }
+
+    private static boolean isBookkeeping(String name) {
+        return StoreLayout.isOwn(name) && !StoreLayout.isData(name) && !StoreLayout.isBounds(name);
     }
 }

@@ -11,11 +11,13 @@ import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -89,8 +91,12 @@ public final class CopyCommand implements Callable<Integer> {
                 throw notFree(to.toString());
             }
             try {
+                Instant begun = Instant.ofEpochMilli(System.currentTimeMillis());
                 StoreCopy.make(from, to);
                 Findings found = Findings.of(to, arguments.keys());
+                History.of(from)
+                        .branch(History.Cause.COPY, found.verification().last(), begun)
+                        .saveIn(to);
                 isWhole = !found.isDamaged();
                 if (isWhole) {
                     return found;

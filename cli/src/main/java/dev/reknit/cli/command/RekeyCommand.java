@@ -2,6 +2,8 @@ package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.inspect.NeededKeys;
+import dev.reknit.cli.location.KnownCopies;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.StorePlace;
@@ -9,14 +11,21 @@ import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -34,7 +43,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Encrypts a store or a backup repository with the last of the given keys, so that the others can be retired. If it is interrupted, run it again.",
             "A store must not be in use. Exits with 1 if it also has unencrypted files, which stay as they are.",
-            "In a repository, the copies under other keys or none are deleted."
+            "In a repository, that includes the stores within backups, and the copies under other keys or none are deleted. A site is only checked.",
+            "Exits with 1 while a backup or a generation of the site still needs another key."
         })
 public final class RekeyCommand implements Callable<Integer> {
     @Spec
@@ -45,9 +55,9 @@ public final class RekeyCommand implements Callable<Integer> {
 
     @Parameters(
             index = "0",
-            paramLabel = "STORE|REPOSITORY",
+            paramLabel = "STORE|REPOSITORY|SITE",
             converter = LocationArguments.StoreOrSite.class,
-            description = "The folder or jdbc: URL of a store, or a backup repository.")
+            description = "The folder or jdbc: URL of a store, a backup repository, or a site.")
     private String location = "";
 
     @Option(names = "--json", description = "Prints one JSON object.")
@@ -64,7 +74,14 @@ public final class RekeyCommand implements Callable<Integer> {
         }
         StorePlace place = new StorePlace(location);
         BackupTarget repository = RepositoryArguments.at(place);
-        return repository == null ? rekeyStore(place, keys) : rekeyBackups(repository, keys);
+        if (repository == null) {
+            return rekeyStore(place, keys);
+        }
+        try (Standby site = repository.site()) {
+            return site == null
+                    ? rekeyBackups(repository, keys)
+                    : report(Map.of(), remainingAt(site, repository, keys), keys);
+        }
     }
 
     private int rekeyStore(StorePlace place, KeyProvider keys) throws IOException {
@@ -78,19 +95,70 @@ public final class RekeyCommand implements Callable<Integer> {
             List<String> changed = dryRun
                     ? files.values().stream().flatMap(List::stream).toList()
                     : StoreLayout.changeKey(folder, keys);
-            if (json) {
-                out().println(Json.of(
-                        Map.of("encrypted", changed, "unencrypted", plain, "key", keys.currentId(), "dryRun", dryRun)));
-            } else {
+            if (!json) {
                 out().println((dryRun ? "would encrypt " : "encrypted ") + changed.size() + " files with key "
                         + Texts.plain(keys.currentId()));
                 plain.forEach(each -> out().println(each + " stays unencrypted until the application replaces it"));
-                if (!dryRun && !changed.isEmpty()) {
-                    out().println("Back up the store now. Its earlier backups still need the former keys.");
-                }
             }
-            return plain.isEmpty() ? 0 : ExitCode.FOUND;
+            List<String> remaining = new ArrayList<>();
+            for (String each : KnownCopies.of(folder).all()) {
+                remaining.addAll(remainingIn(each, keys));
+            }
+            int code = report(Map.of("encrypted", changed, "unencrypted", plain), remaining, keys);
+            return plain.isEmpty() ? code : ExitCode.FOUND;
         }
+    }
+
+    /** Checks a repository or site that the store remembers. A URL is not opened, since it lacks its credentials. */
+    private List<String> remainingIn(String address, KeyProvider keys) throws IOException {
+        String command = "reknit rekey " + Texts.argument(address);
+        try {
+            BackupTarget target = new BackupTarget(address, getClass().getClassLoader());
+            if (target.path() == null) {
+                return List.of(address + " was not checked. Run, with its full URL: " + command);
+            }
+            try (Standby site = target.site();
+                    BackupRepository backups = site == null ? arguments.look(target) : null) {
+                return site != null
+                        ? remainingAt(site, target, keys)
+                        : remainingIn(Objects.requireNonNull(backups), keys, "Run: " + command);
+            }
+        } catch (CannotException | StoreException | IllegalArgumentException e) {
+            return List.of(address + " was not checked. " + e.getMessage());
+        }
+    }
+
+    private static List<String> remainingIn(BackupRepository backups, KeyProvider keys, String remedy) {
+        return Stream.concat(
+                        new NeededKeys().add(backups, "").former(keys).stream(), backups.unreadable().values().stream())
+                .map(each -> "In " + backups + ": " + each + ". " + remedy)
+                .toList();
+    }
+
+    private static List<String> remainingAt(Standby site, BackupTarget target, KeyProvider keys) throws IOException {
+        return new NeededKeys()
+                .add(site, target, keys).former(keys).stream()
+                        .map(
+                                each -> "At " + site + ": " + each
+                                        + ". Rekey the store and its repository, and run the application until ship.grace has passed. Delete the objects of a repository that is no longer shipped.")
+                        .toList();
+    }
+
+    /** Prints the copies that still need other keys, and returns the exit code. */
+    private int report(Map<String, Object> done, List<String> remaining, KeyProvider keys) {
+        if (json) {
+            Map<String, Object> facts = new TreeMap<>(done);
+            facts.putAll(Map.of("key", keys.currentId(), "dryRun", dryRun, "remaining", remaining));
+            out().println(Json.of(facts));
+        } else {
+            remaining.forEach(each -> out().println(Texts.plain(each)));
+            if (!remaining.isEmpty()) {
+                out().println("Keep the former keys.");
+            } else if (done.isEmpty()) {
+                out().println("The site needs no other key than " + Texts.plain(keys.currentId()) + ".");
+            }
+        }
+        return remaining.isEmpty() ? 0 : ExitCode.FOUND;
     }
 
     private PrintWriter out() {
@@ -99,18 +167,23 @@ public final class RekeyCommand implements Callable<Integer> {
 
     private int rekeyBackups(BackupTarget target, KeyProvider keys) {
         try (BackupRepository backups = dryRun ? arguments.look(target) : arguments.change(target)) {
+            Map<Long, SortedSet<String>> before = dryRun ? backups.keys() : Map.of();
             Stream<Backup> changed = dryRun
                     ? backups.details().stream()
-                            .filter(each -> !each.key().equals(keys.currentId()))
+                            .filter(each -> !each.key().equals(keys.currentId())
+                                    || !Set.of(keys.currentId())
+                                            .equals(before.get(each.backup().number())))
                             .map(BackupRepository.Details::backup)
                     : backups.reencrypt().stream();
             List<Long> numbers = changed.map(Backup::number).distinct().toList();
-            out().println(
-                            json
-                                    ? Json.of(Map.of("encrypted", numbers, "key", keys.currentId(), "dryRun", dryRun))
-                                    : (dryRun ? "would encrypt" : "encrypted") + " backups " + numbers + " with key "
-                                            + keys.currentId());
+            if (!json) {
+                out().println((dryRun ? "would encrypt" : "encrypted") + " backups " + numbers + " with key "
+                        + Texts.plain(keys.currentId()));
+            }
+            String remedy = dryRun
+                    ? "Run this without --dry-run."
+                    : "Supply that key and run this again, or delete them with reknit forget.";
+            return report(Map.of("encrypted", numbers), remainingIn(backups, keys, remedy), keys);
         }
-        return 0;
     }
 }

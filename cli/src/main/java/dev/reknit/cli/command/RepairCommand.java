@@ -98,7 +98,7 @@ public final class RepairCommand implements Callable<Integer> {
         Map<String, Object> facts = new LinkedHashMap<>(Map.of("before", FindingsReport.asMap(before)));
         facts.put("lost", List.of());
         if (!json) {
-            FindingsReport.print(before, arguments.place(), out);
+            FindingsReport.print(before, arguments.place(), backups != null, out);
         }
         int code = before.isDamaged() ? repairDamaged(folder, facts, out) : before.exitCode();
         if (json) {
@@ -114,7 +114,7 @@ public final class RepairCommand implements Callable<Integer> {
             facts.put("plan", plan.asMap());
             facts.put("lost", plan.lost().stream().map(Identity::toString).toList());
             if (!json) {
-                plan.print(out);
+                plan.print(backups, out);
             }
             if (!yes && (json || !isAnswered("Repair it? [y/N] ", out))) {
                 return ExitCode.FOUND;

@@ -14,7 +14,9 @@ import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupProgress;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
@@ -39,7 +41,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Restores a backup, one file or folder of it, or one durable object, and verifies every byte.",
-            "Exits with 1 if the result is incomplete."
+            "Exits with 1 if the result is incomplete, or no journal reaches the time of --at."
         })
 public final class RestoreCommand extends RepositoryCommand {
 
@@ -66,6 +68,18 @@ public final class RestoreCommand extends RepositoryCommand {
 
     @Option(names = "--replace", description = "Replaces changed files at the destination, and deletes new ones.")
     private boolean replace;
+
+    @Option(
+            names = "--continue",
+            description =
+                    "Declares that a store in a new folder succeeds its lost original, and continues its backups.")
+    private boolean continues;
+
+    @Option(
+            names = "--site",
+            paramLabel = "SITE",
+            description = "The site that the store is shipped to, whose journal continues the backups up to --at.")
+    private @Nullable BackupTarget site;
 
     @Option(names = "--verify", description = "Restores into a temporary folder, and reports how long it took.")
     private boolean verify;
@@ -120,15 +134,38 @@ public final class RestoreCommand extends RepositoryCommand {
                                 backups,
                                 ofWholeFolder(backups, choice.before(all).orElse(newest)),
                                 path))) {
-            restoreStore(backups, all, moment == null ? sound(backups, all) : newest, place, progress);
-        } else if (key != null || alone || (moment != null && moment.position() != Long.MAX_VALUE)) {
+            try (Standby shipped = openSite(moment)) {
+                StoreRestore restore = new StoreRestore(backups, newest.source(), arguments.keys())
+                        .replacing(replace)
+                        .alone(alone)
+                        .continuing(continues);
+                restoreStore(shipped == null ? restore : restore.using(shipped), backups, all, place, progress);
+            }
+        } else if (key != null
+                || alone
+                || continues
+                || site != null
+                || (moment != null && moment.position() != Long.MAX_VALUE)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "KEY, --alone and positions are for stores, and " + Texts.plain(newest.source())
+                    "KEY, --alone, --continue, --site and positions are for stores, and " + Texts.plain(newest.source())
                             + " is none. Give one PATH and a time, or select a store in it with --of");
         } else {
             restoreFiles(backups, ofWholeFolder(backups, sound(backups, all)), place.path(), progress);
         }
+    }
+
+    /** Opens the site whose journal may continue the backups; null if there is none, or no moment is restored. */
+    private @Nullable Standby openSite(@Nullable PointInTime moment) {
+        if (site != null && moment == null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--site needs --at. For the newest state of a site, see: reknit takeover");
+        }
+        Standby shipped = moment == null ? null : (site == null ? target : site).site();
+        if (site != null && shipped == null) {
+            throw new CannotException("No store was shipped to " + site + ". Name the site that ship.to names.");
+        }
+        return shipped;
     }
 
     /**
@@ -157,12 +194,14 @@ public final class RestoreCommand extends RepositoryCommand {
     }
 
     private void restoreStore(
-            BackupRepository backups, List<Backup> all, Backup backup, StorePlace place, WorkProgress progress)
+            StoreRestore restore, BackupRepository backups, List<Backup> all, StorePlace place, WorkProgress progress)
             throws IOException {
+        if (continues && !path.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--continue is for a whole store; omit the object");
+        }
+        Backup backup = choice.moment() == null ? sound(backups, all) : all.get(all.size() - 1);
         StoreRestoration restoration = new StoreRestoration(
-                new StoreRestore(backups, backup.source(), arguments.keys())
-                        .replacing(replace)
-                        .alone(alone),
+                restore,
                 backup,
                 choice.moment(),
                 path.isEmpty() ? null : each -> CheckpointCommand.isMeant(each.toString(), path, key),
@@ -181,10 +220,8 @@ public final class RestoreCommand extends RepositoryCommand {
                 backup,
                 dryRun
                         ? restoration.rehearse(place, replace, progress, changes::add)
-                        : restoration.run(place, replace, progress));
-        if (restoration.isBehindTheBackups() && (path.isEmpty() || !replace)) {
-            lines.add("That is the newest backup, of " + Checkpoint.text(backup.ended()) + "; nothing later is in it.");
-        }
+                        : restoration.run(place, progress));
+
         if (folder == null || choice.before(all).isEmpty()) {
             if (hasOthers) {
                 warnings.add(

@@ -135,15 +135,14 @@ public final class TakeoverCommand implements Callable<Integer> {
                         "There is no standby in " + folder + ". Name the folder that reknit standby has filled.");
             }
             check(folder);
-            Standby.release(folder);
+            Standby.promote(folder, position);
             spec.commandLine()
                     .getOut()
                     .println(
                             arguments.json
                                     ? Json.of(Map.of("position", position))
                                     : "Took over at position " + position
-                                            + ". The former primary is not fenced: make sure that it stays down,"
-                                            + " and ship to an empty site.");
+                                            + ". The former primary is not fenced: make sure that it stays down.");
             return 0;
         }
     }

@@ -2,6 +2,7 @@ package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Findings;
+import dev.reknit.cli.inspect.NeededKeys;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
@@ -13,16 +14,19 @@ import dev.reknit.cli.repair.StoreRepair;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreFiles;
-import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.JournalCopy;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +42,7 @@ import picocli.CommandLine.Spec;
             "Checks every byte of a store, that no checkpoint is missing, and that each object can be"
                     + " recovered. In an encrypted store, the last two checks and tamper detection need its keys.",
             "Exits with 1 if it is damaged, and with 3 if a check could not be made. Changes nothing; the store may be in use. It also verifies a"
-                    + " backup repository."
+                    + " backup repository or a site, and exits with 1 if these need a key that was not given."
         })
 public final class VerifyCommand implements Callable<Integer> {
 
@@ -62,7 +66,9 @@ public final class VerifyCommand implements Callable<Integer> {
         StorePlace place = arguments.place();
         BackupTarget repository = RepositoryArguments.at(place);
         if (repository != null) {
-            return verifiedBackups(repository);
+            try (Standby site = repository.site()) {
+                return site == null ? verifiedBackups(repository) : verifiedSite(site, repository);
+            }
         }
         GoodCopies.refuseReplica(place.pathIfAny());
         Collection<StorePlace> objects = place.objects().values();
@@ -75,26 +81,71 @@ public final class VerifyCommand implements Callable<Integer> {
 
     /** Verifies a backup repository by reading each piece of each backup. A repository has no log to verify. */
     private int verifiedBackups(BackupTarget folder) {
-        PrintWriter out = spec.commandLine().getOut();
         try (BackupRepository backups = RepositoryArguments.look(folder, arguments.keys())) {
             int count = backups.backups().size();
-            List<String> damage;
-            try (WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
-                damage = backups.verify(progress);
-            }
-            if (json) {
-                out.println(Json.of(Map.of("backups", count, "damaged", !damage.isEmpty(), "damage", damage)));
-            } else {
-                out.println(count == 1 ? "1 backup" : count + " backups");
-                damage.forEach(each -> out.println("DAMAGED  " + Texts.plain(each)));
-                out.println(
-                        damage.isEmpty()
-                                ? "Nothing is wrong."
-                                : "All other files can be restored. To make the next backup store the"
-                                        + " damaged data again: reknit repair " + Texts.argument(folder.toString()));
-            }
-            return damage.isEmpty() ? 0 : ExitCode.FOUND;
+            List<String> damage = verify(backups);
+            return report(
+                    count,
+                    damage,
+                    new NeededKeys().add(backups, ""),
+                    "All other files can be restored. Supply any missing key. To make the next backup store the"
+                            + " damaged data again: reknit repair " + Texts.argument(folder.toString()));
         }
+    }
+
+    private List<String> verify(BackupRepository backups) {
+        try (WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
+            return backups.verify(progress);
+        }
+    }
+
+    /** Verifies the newest state and the shipped backups, and checks the keys of every generation. */
+    private int verifiedSite(Standby site, BackupTarget target) throws IOException {
+        List<String> damage = new ArrayList<>();
+        Map<String, JournalCopy> states = site.states();
+        for (Map.Entry<String, JournalCopy> each : states.entrySet()) {
+            damage.addAll(NeededKeys.missing(each.getValue().files(), "Generation " + each.getKey(), arguments.keys()));
+        }
+        if (damage.isEmpty()) {
+            Findings found = Findings.of(site.newest().files(), arguments.keys());
+            damage.addAll(found.damage());
+            Stream.ofNullable(found.unknown()).forEach(damage::add);
+        }
+        int count = 0;
+        for (String each : site.repositories()) {
+            try (BackupRepository backups =
+                    BackupRepository.open(target.read(each), RepositoryArguments.orNone(arguments.keys()))) {
+                count += backups.backups().size();
+                verify(backups).forEach(text -> damage.add("repository " + each + ": " + text));
+            }
+        }
+        return report(
+                count,
+                damage,
+                new NeededKeys().add(site, target, arguments.keys()),
+                "Supply any missing key. A running primary ships damaged objects again, once you delete them.");
+    }
+
+    private int report(int backups, List<String> damage, NeededKeys keys, String remedy) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(Json.of(
+                    Map.of("backups", backups, "damaged", !damage.isEmpty(), "damage", damage, "keys", keys.ids())));
+        } else {
+            out.println(backups == 1 ? "1 backup" : backups + " backups");
+            if (!keys.ids().isEmpty()) {
+                out.println("Keys in use: " + Texts.plain(String.join(", ", keys.ids())));
+            }
+            damage.forEach(each -> out.println("DAMAGED  " + Texts.plain(each)));
+            List<String> former = keys.former(arguments.keys());
+            out.println(
+                    !damage.isEmpty()
+                            ? remedy
+                            : former.isEmpty()
+                                    ? "Nothing is wrong."
+                                    : "Nothing is damaged, but " + Texts.plain(String.join("; ", former)) + ".");
+        }
+        return damage.isEmpty() ? 0 : ExitCode.FOUND;
     }
 
     private int verified(StorePlace place) throws IOException {
@@ -124,9 +175,9 @@ public final class VerifyCommand implements Callable<Integer> {
             if (!keys.isEmpty()) {
                 out.println("Keys in use: " + Texts.plain(String.join(", ", keys)));
             }
-            FindingsReport.print(found, place, out);
+            FindingsReport.print(found, place, from != null, out);
             if (plan != null) {
-                plan.print(out);
+                plan.print(from, out);
                 out.println("To do that: reknit repair " + Texts.argument(place.toString()) + " --from "
                         + Texts.argument("" + from));
             }
@@ -136,9 +187,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private static List<String> keysInUse(StorePlace place) throws IOException {
         try (Folder folder = place.pin()) {
-            return StoreLayout.filesByKey(folder).keySet().stream()
-                    .filter(each -> !each.isEmpty())
-                    .toList();
+            return List.copyOf(NeededKeys.of(folder));
         }
     }
 

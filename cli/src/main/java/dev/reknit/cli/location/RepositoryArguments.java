@@ -96,9 +96,11 @@ public final class RepositoryArguments extends KeyArguments {
         }
     }
 
-    /** Returns the repository that an argument names; null if it names a store. */
+    /** Returns the repository or site that an argument names; null if it names a store. */
     public static @Nullable BackupTarget at(StorePlace place) {
-        boolean isOne = place.location() instanceof Location.Local local ? isRepository(local.path()) : place.isSite();
+        boolean isOne = place.location() instanceof Location.Local local
+                ? isRepository(local.path()) || isSite(local.path())
+                : place.isSite();
         try {
             return isOne ? new BackupTarget(place.text(), RepositoryArguments.class.getClassLoader()) : null;
         } catch (IllegalArgumentException e) {
@@ -108,6 +110,12 @@ public final class RepositoryArguments extends KeyArguments {
 
     static boolean isRepository(Path folder) {
         return names(folder).stream().anyMatch(BackupFile::isStored);
+    }
+
+    private static boolean isSite(Path folder) {
+        List<String> names = names(folder);
+        return names.stream().anyMatch(each -> each.matches("term-\\d+"))
+                && names.stream().noneMatch(StoreLayout::isData);
     }
 
     private static boolean isEmpty(Path folder) {

@@ -13,6 +13,8 @@ import java.util.Map;
 
 /** Renders the result of checking a store, as text or as maps for JSON. */
 public final class FindingsReport {
+    private static final int MAX_NAMED = 100;
+
     private FindingsReport() {}
 
     /** Returns a summary such as {@code journal from position 1 to 13; 4 checkpoints intact}. */
@@ -23,7 +25,8 @@ public final class FindingsReport {
         return log + "; " + (count == 1 ? "1 checkpoint" : count + " checkpoints") + " intact";
     }
 
-    public static void print(Findings findings, StorePlace place, PrintWriter out) {
+    /** Prints the findings. {@code hasCopy} omits the advice to repair from a copy, since one was given. */
+    public static void print(Findings findings, StorePlace place, boolean hasCopy, PrintWriter out) {
         Verification found = findings.verification();
         out.println(summary(found));
         for (Flaw each : found.flaws()) {
@@ -31,9 +34,16 @@ public final class FindingsReport {
                     + each.offset() + ": " + each.text());
         }
         findings.missing().forEach(each -> out.println("MISSING  " + each.file() + ": " + each.text()));
-        findings.lost().forEach(each -> out.println("LOST     " + Texts.object(each) + " cannot be recovered"));
+        findings.lost().stream()
+                .limit(MAX_NAMED)
+                .forEach(each -> out.println("LOST     " + Texts.object(each) + " cannot be recovered"));
+        if (findings.lost().size() > MAX_NAMED) {
+            out.println("LOST     " + (findings.lost().size() - MAX_NAMED) + " more objects; --json lists all");
+        }
         findings.gaps().forEach(each -> out.println("GAP      " + each));
-        if (findings.isDamaged()) {
+        if (findings.isDamaged() && hasCopy) {
+            out.println("The store is damaged.");
+        } else if (findings.isDamaged()) {
             out.println(
                     "The store is damaged. Run: reknit repair " + Texts.argument(place.toString())
                             + " --from TARGET, with its backups or its shipped site. Without --from, the damaged data is lost.");

@@ -7,11 +7,15 @@ import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Repair;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.CopyInfo;
+import dev.reknit.runtime.store.internal.History;
+import dev.reknit.runtime.store.internal.JournalCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies of a store in a repository or at a site, which are found by the store's id, wherever its folder is now.
+ * The copies of a store in a repository or at a site, which are found by the store's id, wherever its folder is now. A copy is used only if all its data belongs to the store's {@link History}.
  */
 public final class GoodCopies implements AutoCloseable {
     /**
@@ -33,18 +37,16 @@ public final class GoodCopies implements AutoCloseable {
      */
     private static final int MAX_COMPLETE = 3;
 
-    /** The name of the file that is present in every store that a restore or a copy has written. */
-    private static final String COPY_ID = "copy-id";
-
     private final List<Copy> copies = new ArrayList<>();
     private @Nullable BackupRepository repository;
+    private @Nullable Standby site;
 
     /**
      * One copy of the store.
      *
      * @param backup the number of the backup; 0 for the shipped store
      * @param isComplete false for a backup of a store that was already damaged
-     * @param isCertain false if the copy may belong to a clone, or to a history that a restore has abandoned. Such a
+     * @param isCertain false if the copy may belong to a clone, or to an abandoned history that has no id. Such a
      *     copy has different data under the same file names, which can be detected only where the journals overlap
      */
     record Copy(long backup, Folder files, boolean isComplete, boolean isCertain) {
@@ -72,9 +74,11 @@ public final class GoodCopies implements AutoCloseable {
     }
 
     private void addAll(BackupTarget target, Folder store, @Nullable KeyProvider keys) throws IOException {
-        Folder shipped = target.readShippedStore();
-        if (shipped != null) {
-            add(new Copy(0, shipped, true, !wasRestored(store)), store);
+        site = target.site();
+        for (JournalCopy each : site == null ? List.<JournalCopy>of() : site.histories()) {
+            if (copies.isEmpty() && mayLeadTo(each.info(), store)) {
+                add(new Copy(0, each.files(), true, hasKnownHistory(each.info(), store)), store);
+            }
         }
         try {
             repository = RepositoryArguments.look(target, keys);
@@ -86,8 +90,7 @@ public final class GoodCopies implements AutoCloseable {
         }
         if (copies.isEmpty()) {
             throw new CannotException("There is no copy of the store in " + Texts.plain(store.toString()) + " in "
-                    + target + ": none has its id and its history. Backups from before a rekey can only be restored."
-                    + " To list the backups, run: reknit backups "
+                    + target + ": none has its id and its history. To list the backups, run: reknit backups "
                     + Texts.argument(target.toString()));
         }
     }
@@ -102,7 +105,11 @@ public final class GoodCopies implements AutoCloseable {
                 i >= 0 && copies.stream().filter(Copy::isComplete).count() < MAX_COMPLETE;
                 i--) {
             Backup backup = all.get(i).backup();
-            boolean isCertain = own.contains(backup.source()) && !wasRestored(store);
+            if (!mayLeadTo(all.get(i).info(), store)) {
+                continue;
+            }
+            boolean isCertain =
+                    own.contains(backup.source()) && hasKnownHistory(all.get(i).info(), store);
             try {
                 BackupRepository.StoreState state = backups.findStore(backup.source(), backup::equals, backup::equals);
                 if (state != null) {
@@ -114,8 +121,14 @@ public final class GoodCopies implements AutoCloseable {
         }
     }
 
-    private static boolean wasRestored(Folder store) throws IOException {
-        return store.list().contains(COPY_ID);
+    private static boolean mayLeadTo(CopyInfo copy, Folder store) throws IOException {
+        return History.isUnknown(store) || copy.leadsTo(History.of(store));
+    }
+
+    /** Returns whether no restore without an id can lie between a copy and the store. */
+    private static boolean hasKnownHistory(CopyInfo copy, Folder store) throws IOException {
+        return !History.isUnknown(store)
+                && (copy.isRecorded() || History.of(store).equals(History.ORIGINAL));
     }
 
     /** Returns the sources that are the store itself rather than its clones; empty if that is unknown. */
@@ -194,7 +207,8 @@ public final class GoodCopies implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (BackupRepository backups = repository) {
+        try (BackupRepository backups = repository;
+                Standby shipped = site) {
             for (Copy each : copies) {
                 each.files.close();
             }

@@ -16,6 +16,7 @@ import dev.reknit.runtime.durable.history.ObjectSalvage;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
@@ -29,8 +30,10 @@ import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Verification;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
+import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.StagedFolder;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -58,6 +61,7 @@ final class RepairAttempt {
     private final List<GoodCopies.Copy> copies;
     private final @Nullable KeyProvider keys;
     private final boolean discardsOlder;
+    private final String site;
     private final Map<Identity, Long> pendingRemovals;
 
     private final List<String> steps = new ArrayList<>();
@@ -72,6 +76,9 @@ final class RepairAttempt {
 
     private long weight;
 
+    /** The last position of the journal, before the repair appends its own records. */
+    private long journalEnd;
+
     /** The position of the packs that the journal continues from, if those are not the store's own; else -1. */
     private long rolledBackTo = -1;
 
@@ -81,6 +88,7 @@ final class RepairAttempt {
         this.copies = copies;
         this.keys = keys;
         this.discardsOlder = discardsOlder;
+        this.site = Standby.siteOf(folder);
         this.pendingRemovals = PendingRemovals.take(folder, RepositoryArguments.orNone(keys));
     }
 
@@ -183,6 +191,7 @@ final class RepairAttempt {
     private void repairJournal(long from) throws IOException {
         Repair.Journal journal = Repair.journal(
                 folder, copies.stream().map(GoodCopies.Copy::files).toList(), from, keys);
+        journalEnd = journal.last();
         lostRecords.putAll(journal.lost());
         for (String each : journal.files()) {
             GoodCopies.Copy copy = copyWith(each);
@@ -193,6 +202,7 @@ final class RepairAttempt {
             steps.add(each + " is rewritten with its intact records" + (copy == null ? "" : ", and those in " + copy));
         }
         if (!journal.isEndKnown()) {
+
             lose(
                     1,
                     "the end of the journal is missing: any calls and removals after position " + journal.last()
@@ -369,13 +379,19 @@ final class RepairAttempt {
         try (FolderStore store = FolderStore.open(folder, StoreFiles.settings(folder, keys))) {
             lost = salvageObjects(store);
         }
+        if (!losses.isEmpty()) {
+            // Lost positions may be used again, and the site has to retain its state from before the loss.
+            History.of(folder)
+                    .branch(History.Cause.REPAIR, journalEnd, Instant.EPOCH)
+                    .saveIn(folder);
+        }
         markMissingStart();
         Findings after = Findings.of(folder, keys);
         if (after.unknown() != null) {
             throw new CannotException("The repaired store cannot be verified: " + after.unknown());
         }
         return new RepairPlan(
-                folder, steps, losses, lost, restored, after, after.isDamaged() ? Long.MAX_VALUE : weight);
+                folder, steps, losses, lost, restored, after, after.isDamaged() ? Long.MAX_VALUE : weight, site);
     }
 
     private List<Identity> salvageObjects(Store store) {
@@ -405,7 +421,13 @@ final class RepairAttempt {
                 .collect(Collectors.toSet());
         ObjectSalvage.Result result = ObjectSalvage.run(store, Set.copyOf(LostObjects.in(store)), missingFiles);
         result.losses().forEach((identity, loss) -> lose(1, Texts.object(identity) + " " + loss));
-        result.lost().forEach(each -> lose(1, Texts.object(each) + " is lost, and starts from its initial state"));
+        result.lost().stream()
+                .limit(MAX_NAMED)
+                .forEach(each -> lose(1, Texts.object(each) + " is lost, and starts from its initial state"));
+        int more = result.lost().size() - MAX_NAMED;
+        if (more > 0) {
+            lose(more, more + " more are lost, and start from their initial states; --json lists all");
+        }
         long nameless = countNameless(index.log());
         if (nameless > 0) {
             lose(

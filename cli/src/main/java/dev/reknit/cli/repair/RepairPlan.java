@@ -1,12 +1,15 @@
 package dev.reknit.cli.repair;
 
 import dev.reknit.cli.inspect.Findings;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.store.internal.StagedFolder;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A repair that is staged and verified, and that has not changed the store yet.
@@ -17,6 +20,7 @@ import java.util.Map;
  * @param restored the damaged files whose data comes from a copy, each with the number of the backup; 0 for a site
  * @param after the state of the store once the repair is committed
  * @param weight the estimated number of objects that lose data, used to compare plans
+ * @param site the address of the site that the store is shipped to; empty if there is none
  */
 public record RepairPlan(
         StagedFolder staged,
@@ -25,19 +29,24 @@ public record RepairPlan(
         List<Identity> lost,
         Map<String, Long> restored,
         Findings after,
-        long weight) {
+        long weight,
+        String site) {
     /** Returns whether the repaired store has all acknowledged data. */
     public boolean isLossless() {
         return losses.isEmpty() && !after.isDamaged();
     }
 
-    public void print(PrintWriter out) {
+    /** Prints the plan of a repair from a target, which is null if there is none. */
+    public void print(@Nullable BackupTarget from, PrintWriter out) {
         out.println("Repairing it means:");
         steps.forEach(each -> out.println("- " + each));
         staged.discarded().forEach(each -> out.println("- " + each + " is set aside as " + each + ".damaged"));
         losses.forEach(each -> out.println("- " + each));
         if (isLossless()) {
             out.println("- nothing is lost");
+        } else if (!site.isEmpty() && (from == null || !from.absolute().equals(site))) {
+            out.println("Its site may have the lost data, until the application ships this repair. Try first: --from "
+                    + Texts.argument(site));
         }
     }
 

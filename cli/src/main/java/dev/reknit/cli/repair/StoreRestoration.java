@@ -21,6 +21,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.internal.History;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,13 +74,17 @@ public record StoreRestoration(
         List<Done> done = new ArrayList<>();
         Scratch.with(scratch -> {
             boolean exists = replace && place.isStore();
-            if (exists && (object != null || isBehindTheBackups())) {
-                try (Folder from = place.look();
-                        Folder to = DiskFolder.open(scratch)) {
-                    StoreCopy.make(from, to);
+            try (Folder from = exists && (object != null || at != null) ? place.pin() : null) {
+                if (from != null && object == null) {
+                    restore.insteadOf(from);
+                } else if (from != null) {
+                    try (Folder to = DiskFolder.open(scratch)) {
+                        StoreCopy.make(from, to);
+                        History.of(from).saveIn(to);
+                    }
                 }
+                done.add(run(new StorePlace(scratch), progress));
             }
-            done.add(run(new StorePlace(scratch), replace, progress));
             changes.accept(
                     !exists
                             ? "create a store in " + place
@@ -96,17 +101,9 @@ public record StoreRestoration(
         return millis.get() == 0 ? null : Instant.ofEpochMilli(millis.get());
     }
 
-    public Done run(StorePlace place, boolean replace, WorkProgress progress) throws IOException {
+    public Done run(StorePlace place, WorkProgress progress) throws IOException {
         List<String> warnings = new ArrayList<>();
         try (Folder folder = progress.of(place.create(), PASSES * backup.bytes())) {
-            if (object == null
-                    && isBehindTheBackups()
-                    && replace
-                    && StoreView.of(folder, null).durable() > backup.position()) {
-                throw new CannotException("The newest backup is of " + Checkpoint.text(backup.ended())
-                        + ", and the store has later records, which would be lost. Back it up first, with reknit backup; or give --backup "
-                        + backup.number() + ".");
-            }
             List<Identity> objects = put(folder);
             Findings found = Findings.of(folder, keys);
             if (found.isDamaged()) {
@@ -118,6 +115,11 @@ public record StoreRestoration(
                             each -> warnings.add(
                                     "A checkpoint of " + Texts.object(each)
                                             + " is in no backup: its journaled calls are there, other changes since the backup before may not be."));
+            Instant reached = restore.reachedOnly();
+            if (reached != null) {
+                warnings.add("The moment was not reached: calls from " + Checkpoint.text(reached)
+                        + " on may be missing. Back up the store first, or name its site with --site.");
+            }
             if (restore.isAffectedByDeletion()) {
                 warnings.add(
                         "An object was deleted near that moment, which erased its records: it may be absent, outdated or back.");
@@ -140,11 +142,6 @@ public record StoreRestoration(
         } catch (CannotException runsAreUnreadable) {
             return false;
         }
-    }
-
-    /** Returns whether the requested time is later than the newest backup. */
-    public boolean isBehindTheBackups() {
-        return at != null && at.position() == Long.MAX_VALUE && at.end().isAfter(backup.ended());
     }
 
     private List<Identity> put(Folder folder) {

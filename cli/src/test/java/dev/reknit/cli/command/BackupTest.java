@@ -231,9 +231,11 @@ class BackupTest {
                 .contains("salt")
                 .doesNotContain("number = 14");
         assertThat(Shelf.run("log", store).out()).contains("reknit.restore");
+        String latest = Shelf.run("show", store, "OrderBook", "main").out();
         assertThat(Shelf.run("restore", target, "--to", store, "--replace", "--at", "2100-01-01")
-                        .err())
-                .contains("Back it up first");
+                        .code())
+                .isZero();
+        assertThat(Shelf.run("show", store, "OrderBook", "main").out()).isEqualTo(latest);
         Path alone = above.resolve("alone");
         assertThat(json(Shelf.run("restore", target, "OrderBook", "spare", "--to", alone, "--json"))
                         .get("objects"))

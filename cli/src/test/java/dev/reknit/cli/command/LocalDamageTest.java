@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,7 +60,7 @@ class LocalDamageTest {
     }
 
     @Test
-    void damagedBlock_stopsNeitherPagingNorCompactionNorErasure() throws IOException {
+    void damagedBlock_stopsNeitherPagingNorCompaction_butErasure() throws IOException {
         ConfiguredStore store = ConfiguredStore.in(folder);
         store.run(() -> {
             shops.sellInAll(SHOPS);
@@ -72,18 +74,55 @@ class LocalDamageTest {
             Shops.compact();
             assertThat(oldestSegment).doesNotExist();
             assertOnlyOneBlockFails();
-            shops.delete(1);
-            shops.sell(2);
+            assertThatThrownBy(() -> shops.delete(1)).hasMessageContainingAll("Nothing was deleted", "repair --from");
+            shops.sell(1, 2);
             Shops.compact();
-            shops.delete(2);
         });
-
-        assertThat(Shops.filesWith(folder, "", town(1))).isEmpty();
         store.run(this::assertOnlyOneBlockFails);
         run(1, "verify", folder);
         assertThat(run(1, "repair", folder, "--yes")).contains(" to before ");
         run(0, "verify", folder);
         assertThat(shops.sales).containsAllEntriesOf(Shops.in(folder));
+    }
+
+    /** Commit 965233e2 wrote this store: a sale in each shop, damage to the block of shop 50, and the deletion of shop 1. */
+    @Test
+    void placeholderOfAnEarlierErasure_isReadAndRepaired() throws IOException {
+        Files.createDirectory(folder);
+        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("placeholder.zip"))) {
+            for (ZipEntry each = zip.getNextEntry(); each != null; each = zip.getNextEntry()) {
+                Files.copy(zip, folder.resolve(each.getName()));
+            }
+        }
+        IntStream.range(0, SHOPS).filter(each -> each != 1).forEach(each -> shops.sales.put(town(each), 1));
+
+        ConfiguredStore.in(folder).run(() -> {
+            shops.sell(2);
+            Shops.compact();
+            assertOnlyOneBlockFails();
+        });
+
+        assertThat(run(1, "verify", folder)).contains("stands in for the damaged blocks");
+        run(1, "repair", folder, "--yes");
+        run(0, "verify", folder);
+        assertThat(shops.sales).containsAllEntriesOf(Shops.in(folder));
+    }
+
+    @Test
+    void packThatABackupHas_isNotReadAgain_soOnlyVerifyFindsItsDamage() throws IOException {
+        Path backups = root.resolve("backups");
+        ConfiguredStore.in(folder).run(() -> {
+            shops.sellInAll(SHOPS);
+            Shops.compact();
+        });
+        Shops.backUp(folder, backups);
+        damage(fileWith(folder, ".snapshot", town(50)), town(50));
+
+        Shops.backUp(folder, backups);
+
+        run(1, "verify", folder);
+        run(0, "restore", backups, "--backup", 2, "--to", root.resolve("restored"));
+        assertThat(Shops.in(root.resolve("restored"))).isEqualTo(shops.sales);
     }
 
     @Test

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code repair --from} restores the last good copy, and continues it with the store's own journal. */
 @Tag("integration")
@@ -209,19 +211,27 @@ class RepairFromCopyTest {
         assertThat(run(0, "show", folder, "Shop", "york")).contains("saffron").doesNotContain("pepper");
     }
 
-    @Test
-    void checkpointThatMayBeOfAnAbandonedHistory_isReported() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void checkpointOfAnAbandonedHistory_isNotTaken_orReportedIfThatHasNoId(boolean hasId) throws IOException {
         ConfiguredStore.in(folder).run(() -> shops.sell(1));
         Shops.backUp(folder, backups);
         checkpoint(folder, "pepper");
         Shops.backUp(folder, backups);
         run(0, "restore", backups, "--backup", 1, "--to", folder, "--replace");
+        if (!hasId) { // As after a restore by an earlier release.
+            Files.delete(folder.resolve("journal-history"));
+            Files.delete(folder.resolve("journal-history-copy"));
+        }
         Path file = checkpoint(folder, "saffron");
         pruneJournal();
         Files.delete(file);
 
         assertThat(run(1, "repair", folder, "--from", backups, "--yes"))
-                .contains("\"york\" comes from backup 2, which may belong to a clone, or to a history");
+                .contains(
+                        hasId
+                                ? "\"york\" is lost"
+                                : "\"york\" comes from backup 2, which may belong to a clone, or to a history");
     }
 
     @Test

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +72,28 @@ class StoredDataTest {
                             "reknit verify backups --key-variable KEYS", restore + " --backup " + newest, "state"))
                     .isEqualTo(written);
         }
+    }
+
+    @RecentReleases
+    void backupsOfAStore_getANewKey(Release release) throws IOException {
+        release.unpack("backups", folder);
+        String next =
+                "next = " + Base64.getEncoder().encodeToString("n".repeat(32).getBytes(StandardCharsets.UTF_8));
+        writeKeys("both", "fixture = " + Base64.getEncoder().encodeToString(new byte[32]), next);
+        writeKeys("next", next);
+        String restore = "reknit restore backups --key-file next --to reknit-store --replace";
+        try (Application application = start("store.default.encryption=file:next")) {
+            application.run("reknit rekey backups --key-file both", "reknit verify backups --key-file next");
+            assertThat(application.run(restore + " --backup 1", "state")).isEqualTo(release.expected("backups-first"));
+        }
+        try (Application application = start("store.default.encryption=file:next")) {
+            assertThat(application.run(restore, "state")).isEqualTo(release.expected("backups"));
+        }
+    }
+
+    private void writeKeys(String file, String... lines) throws IOException {
+        Files.setPosixFilePermissions(
+                Files.write(folder.resolve(file), List.of(lines)), PosixFilePermissions.fromString("rw-------"));
     }
 
     @RecentReleases

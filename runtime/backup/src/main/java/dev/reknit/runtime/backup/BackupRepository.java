@@ -10,6 +10,8 @@ import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.CopyInfo;
+import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.RemoteFolder;
 import java.io.File;
 import java.io.IOException;
@@ -30,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -462,8 +465,22 @@ public final class BackupRepository implements AutoCloseable {
      * @param isNested whether it stands for a store within the folder that was backed up
      * @hidden Internal; not part of the API.
      */
+    @SuppressWarnings("exports")
     public record Details(
-            Backup backup, String path, String sourceId, String host, String key, long storeId, boolean isNested) {}
+            Backup backup,
+            String path,
+            String sourceId,
+            String host,
+            String key,
+            long storeId,
+            boolean isNested,
+            CopyInfo info) {
+        /** Describes a backup that has no place in the history of a store. */
+        public Details(
+                Backup backup, String path, String sourceId, String host, String key, long storeId, boolean isNested) {
+            this(backup, path, sourceId, host, key, storeId, isNested, new CopyInfo(History.ORIGINAL, 0, null, false));
+        }
+    }
 
     /**
      * Describes all backups, oldest first. Each is followed by the stores within its folder.
@@ -474,16 +491,16 @@ public final class BackupRepository implements AutoCloseable {
         List<Details> all = new ArrayList<>();
         catalog().finished().forEach(each -> {
             if (!each.origin().hasStoreAt("")) {
-                all.add(details(each, each.backup(), 0));
+                all.add(details(each, each.backup(), 0, new CopyInfo(History.ORIGINAL, 0, null, false)));
             }
             each.stores()
                     .forEach(store ->
-                            all.add(details(each, store.backup(), store.mark().id())));
+                            all.add(details(each, store.backup(), store.mark().id(), store.info())));
         });
         return all;
     }
 
-    private static Details details(Manifest manifest, Backup backup, long storeId) {
+    private static Details details(Manifest manifest, Backup backup, long storeId, CopyInfo info) {
         return new Details(
                 backup,
                 Origin.path(backup.source()),
@@ -491,7 +508,8 @@ public final class BackupRepository implements AutoCloseable {
                 manifest.origin().host(),
                 manifest.key(),
                 storeId,
-                !backup.source().equals(manifest.backup().source()));
+                !backup.source().equals(manifest.backup().source()),
+                info);
     }
 
     /**
@@ -607,13 +625,18 @@ public final class BackupRepository implements AutoCloseable {
 
     /**
      * Encrypts all backups with the current key, and deletes their earlier copies. It can be interrupted and repeated.
-     * The files of an encrypted store within a backup keep their own encryption.
+     * That includes the files of an encrypted store within a backup, unless their key was not given; see {@link #keys}.
      *
      * @return the backups that were changed
      * @throws StoreException if there are no keys, or a backup is damaged or needs a key that was not given
      */
     public List<Backup> reencrypt() {
         return attempt("encrypt them", () -> new Pruning(storage).reencrypt());
+    }
+
+    /** Returns the ids of all keys that a restore needs, by the number of the backup. Omits the unreadable backups. */
+    public SortedMap<Long, SortedSet<String>> keys() {
+        return attempt("list their keys", () -> new StoreKeys(storage).needed());
     }
 
     /**
@@ -660,8 +683,11 @@ public final class BackupRepository implements AutoCloseable {
             try (ChunkReader reader = storage.reader()) {
                 Map<Long, Folder> newestFirst = new TreeMap<>(Comparator.reverseOrder());
                 for (Manifest.StorePart each : storage.catalog().stores(source)) {
-                    newestFirst.put(
-                            each.backup().number(), new BackupFolder(each.files(reader), reader, folder.toString()));
+                    if (History.isUnknown(store) || each.info().leadsTo(History.of(store))) {
+                        newestFirst.put(
+                                each.backup().number(),
+                                new BackupFolder(each.files(reader), reader, folder.toString()));
+                    }
                 }
                 return FileRepair.run(store, newestFirst, missing, apply);
             }
@@ -674,9 +700,9 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Reads every chunk of every backup.
+     * Reads every chunk of every backup, and checks that all keys for a restore were given.
      *
-     * @return the damage found; empty if there is none
+     * @return the damage and the missing keys; empty if there is none
      */
     public List<String> verify() {
         return verify(progress -> {});
@@ -690,6 +716,7 @@ public final class BackupRepository implements AutoCloseable {
                 List<String> damage = new ArrayList<>();
                 Catalog catalog = storage.catalog();
                 verify(catalog, damage, progress);
+                damage.addAll(new StoreKeys(storage).missing(catalog));
                 // Chunks do not count as missing if another process has deleted their backup in the meantime.
                 if (damage.isEmpty()
                         || BackupFile.BACKUP

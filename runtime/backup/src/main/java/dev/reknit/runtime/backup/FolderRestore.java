@@ -5,6 +5,7 @@ import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.UnfinishedRestore;
+import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.Parallel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,6 +29,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -172,6 +174,15 @@ final class FolderRestore {
             if (damaged.stream()
                     .noneMatch(path -> selection.isStoreFile(path)
                             && FileNames.parent(path).equals(each.getKey()))) {
+                Origin.StoreMark store =
+                        Objects.requireNonNull(selection.manifest().origin().storeAt(each.getKey()));
+                store.info()
+                        .history()
+                        .branch(
+                                History.Cause.RESTORE,
+                                store.position(),
+                                selection.manifest().backup().begun())
+                        .saveIn(each.getValue());
                 new UnfinishedRestore(each.getValue()).finish();
             }
             Files.delete(each.getValue().path().resolve(StoreLayout.LOCK));

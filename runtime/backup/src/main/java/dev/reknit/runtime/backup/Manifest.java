@@ -1,6 +1,7 @@
 package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.CopyInfo;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -23,7 +24,10 @@ import java.util.stream.Stream;
  * @param key the id of the key that encrypts it and its chunks; empty for none
  */
 record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> list, byte[] rest, String key) {
-    private static final int FORMAT = 3;
+    private static final int FORMAT = 4;
+
+    /** The last format without the histories and keys of stores, which backups without stores still use. */
+    private static final int WITHOUT_HISTORIES = 3;
 
     long number() {
         return backup.number();
@@ -56,6 +60,16 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
 
     /** One store of a backup, wherever in the source it lies. */
     record StorePart(Backup backup, Manifest manifest, Origin.StoreMark mark) {
+        /** Returns its place in the store's history. Before that was recorded, the source's id reveals an original. */
+        CopyInfo info() {
+            CopyInfo info = mark.info();
+            String source = manifest.origin.sourceId();
+            boolean isOriginal = info.copyId() == null
+                    && (source.isEmpty()
+                            || source.equals(Origin.id(Origin.path(backup.source()), "store " + mark.id())));
+            return isOriginal ? new CopyInfo(info.history(), info.lastRecord(), "", false) : info;
+        }
+
         /** Returns its data files by name. */
         Map<String, Entry> files(ChunkReader reader) {
             Map<String, Entry> files = new TreeMap<>();
@@ -72,7 +86,7 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
     byte[] bytes() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.writeByte(FORMAT);
+        out.writeByte(origin.stores().isEmpty() ? WITHOUT_HISTORIES : FORMAT);
         out.writeBoolean(isFinished);
         backup.write(out);
         origin.write(out);
@@ -92,7 +106,7 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
         }
         boolean isFinished = in.readBoolean();
         Backup backup = Backup.read(number, format, in);
-        Origin origin = format < 3 ? Origin.legacy(backup) : Origin.read(in);
+        Origin origin = format < 3 ? Origin.legacy(backup) : Origin.read(in, format > WITHOUT_HISTORIES);
         return new Manifest(backup, origin, isFinished, Entry.pieces(in), in.readAllBytes(), key);
     }
 }

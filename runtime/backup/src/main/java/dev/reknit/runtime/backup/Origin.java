@@ -1,14 +1,18 @@
 package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.CopyInfo;
+import dev.reknit.runtime.store.internal.History;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identities behind a backup, and the figures by which a sudden loss is recognized.
@@ -30,12 +34,69 @@ record Origin(
     private static final int ID_DIGITS = 12;
     private static final Pattern SUFFIX = Pattern.compile("#\\p{XDigit}{" + ID_DIGITS + "}$");
 
-    /** A store in a backup, by its path from the source. */
-    record StoreMark(String path, long id, long position) {}
+    /**
+     * A store in a backup, by its path from the source.
+     *
+     * @param keys the ids of the keys of its files; null in the backups of earlier releases
+     */
+    record StoreMark(
+            String path,
+            long id,
+            long position,
+            CopyInfo info,
+            @Nullable List<String> keys) {
+        static StoreMark legacy(String path, long id, long position) {
+            return new StoreMark(path, id, position, new CopyInfo(History.ORIGINAL, position, null, false), null);
+        }
+
+        StoreMark withKeys(Collection<String> other) {
+            return new StoreMark(path, id, position, info, List.copyOf(other));
+        }
+
+        private void write(DataOutputStream out) throws IOException {
+            Entry.write(out, path);
+            out.writeLong(id);
+            out.writeLong(position);
+            info.history().write(out);
+            out.writeLong(info.lastRecord());
+            out.writeBoolean(info.isRecorded());
+            writeTexts(out, info.copyId() == null ? null : List.of(info.copyId()));
+            writeTexts(out, keys);
+        }
+
+        private static void writeTexts(DataOutputStream out, @Nullable List<String> texts) throws IOException {
+            out.writeInt(texts == null ? -1 : texts.size());
+            for (String each : texts == null ? List.<String>of() : texts) {
+                Entry.write(out, each);
+            }
+        }
+
+        private static StoreMark read(DataInputStream in, boolean withHistory) throws IOException {
+            StoreMark mark = legacy(Entry.text(in), in.readLong(), in.readLong());
+            if (!withHistory) {
+                return mark;
+            }
+            History history = History.read(in);
+            long lastRecord = in.readLong();
+            boolean isRecorded = in.readBoolean();
+            List<String> copyId = readTexts(in);
+            CopyInfo info = new CopyInfo(history, lastRecord, copyId == null ? null : copyId.get(0), isRecorded);
+            return new StoreMark(mark.path, mark.id, mark.position, info, readTexts(in));
+        }
+
+        private static @Nullable List<String> readTexts(DataInputStream in) throws IOException {
+            int count = in.readInt();
+            List<String> texts = new ArrayList<>();
+            while (texts.size() < count) {
+                texts.add(Entry.text(in));
+            }
+            return count < 0 ? null : texts;
+        }
+    }
 
     static Origin legacy(Backup backup) {
         return backup.isStore()
-                ? new Origin(0, "", "", 0, true, -1, List.of(new StoreMark("", 0, backup.position())))
+                ? new Origin(0, "", "", 0, true, -1, List.of(StoreMark.legacy("", 0, backup.position())))
                 : new Origin(0, "", "", 0, true, backup.bytes(), List.of());
     }
 
@@ -79,6 +140,26 @@ record Origin(
         return stores.stream().anyMatch(each -> each.path.equals(path));
     }
 
+    /** Returns the store at a path; null if there is none. */
+    @Nullable
+    StoreMark storeAt(String path) {
+        return stores.stream()
+                .filter(each -> each.path.equals(path))
+                .findFirst()
+                .orElse(null);
+    }
+
+    Origin withStores(List<StoreMark> others) {
+        return new Origin(repository, id, host, lastPack, audited, otherBytes, others);
+    }
+
+    /** Returns whether a restore or takeover has deliberately replaced the store at a path since an earlier backup. */
+    boolean supersedes(Origin earlier, String path) {
+        StoreMark now = storeAt(path);
+        StoreMark before = earlier.storeAt(path);
+        return now != null && before != null && now.info.history().supersedes(before.info.history());
+    }
+
     /** Returns whether a path is a data or bookkeeping file of one of the stores. */
     boolean isStoreFile(String path) {
         return !stores.isEmpty() && StoreLayout.isOwn(FileNames.last(path)) && hasStoreAt(FileNames.parent(path));
@@ -93,13 +174,11 @@ record Origin(
         out.writeLong(otherBytes);
         out.writeInt(stores.size());
         for (StoreMark each : stores) {
-            Entry.write(out, each.path);
-            out.writeLong(each.id);
-            out.writeLong(each.position);
+            each.write(out);
         }
     }
 
-    static Origin read(DataInputStream in) throws IOException {
+    static Origin read(DataInputStream in, boolean withHistories) throws IOException {
         Origin origin = new Origin(
                 in.readLong(),
                 Entry.text(in),
@@ -109,7 +188,7 @@ record Origin(
                 in.readLong(),
                 new ArrayList<>());
         for (int left = in.readInt(); left > 0; left--) {
-            origin.stores.add(new StoreMark(Entry.text(in), in.readLong(), in.readLong()));
+            origin.stores.add(StoreMark.read(in, withHistories));
         }
         return origin;
     }

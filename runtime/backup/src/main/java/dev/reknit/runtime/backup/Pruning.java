@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Deletes backups and the chunks that only they need, after verifying their successors. */
@@ -39,25 +41,38 @@ final class Pruning {
     /** Returns the backups that the rules do not keep, assuming that the {@code upcoming} backups existed too. */
     List<Manifest> expired(Retention retention, String source, List<Backup> upcoming) {
         List<Manifest> same = catalog.of(source);
-        Set<Backup> kept = retention.kept(Stream.concat(same.stream().map(Manifest::backup), upcoming.stream())
-                .toList());
+        Map<Backup, Origin> origins = same.stream().collect(Collectors.toMap(Manifest::backup, Manifest::origin));
+        BiPredicate<Backup, Backup> isRestore = (before, after) -> {
+            Origin earlier = origins.get(before);
+            Origin later = origins.get(after);
+            return earlier != null && later != null && later.supersedes(earlier, "");
+        };
+        Set<Backup> kept = retention.kept(
+                Stream.concat(same.stream().map(Manifest::backup), upcoming.stream())
+                        .toList(),
+                isRestore);
         if (same.stream().anyMatch(each -> each.origin().otherBytes() < 0)) {
             // Apply the rules separately to the backups that include other files, because a scheduled backup contains
             // only the store and so cannot replace them.
-            kept.addAll(retention.kept(same.stream()
-                    .filter(each -> each.origin().otherBytes() > 0)
-                    .map(Manifest::backup)
-                    .toList()));
+            kept.addAll(retention.kept(
+                    same.stream()
+                            .filter(each -> each.origin().otherBytes() > 0)
+                            .map(Manifest::backup)
+                            .toList(),
+                    isRestore));
         }
         // Clones of one store share its id. If their log positions interleave, each clone keeps its own backups.
         for (int i = 1; i < same.size(); i++) {
             String place = same.get(i).origin().place();
             if (same.get(i).backup().position() < same.get(i - 1).backup().position()
-                    && !place.equals(same.get(i - 1).origin().place())) {
-                kept.addAll(retention.kept(same.stream()
-                        .filter(each -> each.origin().place().equals(place))
-                        .map(Manifest::backup)
-                        .toList()));
+                    && !place.equals(same.get(i - 1).origin().place())
+                    && !isRestore.test(same.get(i - 1).backup(), same.get(i).backup())) {
+                kept.addAll(retention.kept(
+                        same.stream()
+                                .filter(each -> each.origin().place().equals(place))
+                                .map(Manifest::backup)
+                                .toList(),
+                        isRestore));
             }
         }
         return same.stream().filter(each -> !kept.contains(each.backup())).toList();
@@ -173,9 +188,13 @@ final class Pruning {
         }
         storage.recover();
         List<Backup> changed = new ArrayList<>();
+        StoreKeys stores = new StoreKeys(storage);
         for (Manifest each : catalog.all()) {
-            if (copyToCurrentKey(each) || !each.key().equals(key)) {
-                catalog.save(each.under(key));
+            Manifest converted = stores.withCurrentKey(each);
+            if (copyToCurrentKey(converted)
+                    || !converted.equals(each)
+                    || !each.key().equals(key)) {
+                catalog.save(converted.under(key));
                 changed.add(each.backup());
             }
         }

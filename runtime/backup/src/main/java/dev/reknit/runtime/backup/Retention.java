@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -96,11 +97,17 @@ public final class Retention {
 
     /** Returns the backups of one source that are kept. */
     Set<Backup> kept(List<Backup> oldestFirst) {
+        return kept(oldestFirst, (before, after) -> false);
+    }
+
+    /** As the other method. {@code isRestore} tests whether a store was deliberately set back between two backups. */
+    Set<Backup> kept(List<Backup> oldestFirst, BiPredicate<Backup, Backup> isRestore) {
         Set<Backup> kept = byRules(oldestFirst);
         kept.addAll(byRules(
                 oldestFirst.stream().filter(each -> each.missed().isEmpty()).toList()));
         for (int i = oldestFirst.size() - 1; i > 0 && !rules.isEmpty(); i--) {
-            if (isLoss(oldestFirst.get(i - 1), oldestFirst.get(i))) {
+            if (isLoss(oldestFirst.get(i - 1), oldestFirst.get(i))
+                    && !isRestore.test(oldestFirst.get(i - 1), oldestFirst.get(i))) {
                 kept.add(oldestFirst.get(i - 1));
                 break;
             }

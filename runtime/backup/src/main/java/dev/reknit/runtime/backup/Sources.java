@@ -7,6 +7,7 @@ import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.History;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -25,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * two stores in one source would delete each other's backups. In case of doubt, a store therefore begins a new source.
  *
  * <p>A source is identified by its path and its owner: a label, the id of a store, or else the host. A restored copy
- * has a different owner than its original. A store that appears at another path continues its source if its journal
- * continues the newest backup, and no other copy of the store remains at the former path.
+ * has a different owner than its original. A store that appears at another path continues its source if its {@link History} supersedes that of the newest backup. Otherwise it may be a copy of the files, so its journal must continue the newest backup, and no other copy of the store may remain at the former path.
  */
 final class Sources {
     private final Catalog catalog;
@@ -121,7 +121,12 @@ final class Sources {
                 .findFirst()
                 .orElse(null);
         long id = StoreLayout.id(store);
-        return part != null && part.mark().id() == id && !hasStore(there, id) && continues(store, part);
+        if (part == null || part.mark().id() != id) {
+            return false;
+        }
+        History history = History.of(store);
+        return history.supersedes(part.info().history())
+                || (part.info().leadsTo(history) && !hasStore(there, id) && continues(store, part));
     }
 
     /** Returns whether a folder may hold the store with an id. A folder that cannot be read is assumed to hold it. */

@@ -11,6 +11,8 @@ import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.Verification;
 import dev.reknit.runtime.store.internal.CopyAudit;
+import dev.reknit.runtime.store.internal.CopyInfo;
+import dev.reknit.runtime.store.internal.History;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -96,7 +98,7 @@ final class StoreBackup {
                     + ". Its last complete backups are kept. Restore one, or run reknit repair --from.");
         }
         writer.addStore(
-                new Origin.StoreMark(path, StoreLayout.id(copy), position),
+                new Origin.StoreMark(path, StoreLayout.id(copy), position, info(copy), keysOf(copy)),
                 files.values().stream().mapToLong(Entry::size).sum(),
                 audited);
         return files;
@@ -105,6 +107,20 @@ final class StoreBackup {
     /** Returns the last position of the log that the backup has. */
     long position() {
         return position;
+    }
+
+    private CopyInfo info(Folder copy) throws IOException {
+        return new CopyInfo(
+                History.of(store),
+                StoreFiles.endsWithClose(copy) ? position - 1 : position,
+                StoreLayout.copyId(store),
+                !History.isUnknown(store));
+    }
+
+    private static List<String> keysOf(Folder copy) throws IOException {
+        return StoreLayout.filesByKey(copy).keySet().stream()
+                .filter(each -> !each.isEmpty())
+                .toList();
     }
 
     private Folder copy() throws IOException {

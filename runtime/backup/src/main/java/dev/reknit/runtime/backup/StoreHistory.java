@@ -3,18 +3,20 @@ package dev.reknit.runtime.backup;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.History;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles a store's state at a point in time from its backups: the snapshots of the last earlier backup, and the
- * journal from there on, as later backups extend it. A backup whose journal does not continue the earlier ones belongs
- * to a store that was restored meanwhile, and is skipped.
+ * journal from there on, as later backups extend it. Only the backups that lead to one {@link History} are combined. Among those, a backup whose journal does not continue the earlier ones is skipped: it belongs to a branch that has no id.
  */
 final class StoreHistory {
 
@@ -44,9 +46,23 @@ final class StoreHistory {
      */
     @Nullable
     Found find(Predicate<Backup> isBefore, Predicate<Backup> isBehind) throws IOException {
-        if (oldestFirst.stream().map(Manifest.StorePart::backup).noneMatch(isBehind)) {
-            return null;
+        Set<Long> tried = new HashSet<>();
+        for (Manifest.StorePart end : oldestFirst) {
+            History history = end.info().history();
+            if (isBehind.test(end.backup()) && tried.add(history.id())) {
+                List<Manifest.StorePart> lineage = oldestFirst.stream()
+                        .filter(each -> each.info().leadsTo(history))
+                        .toList();
+                Found found = new StoreHistory(lineage, reader).findInLineage(isBefore, isBehind);
+                if (found != null) {
+                    return found;
+                }
+            }
         }
+        return null;
+    }
+
+    private @Nullable Found findInLineage(Predicate<Backup> isBefore, Predicate<Backup> isBehind) throws IOException {
         for (int i = oldestFirst.size() - 1; i >= -1; i--) {
             Found found = i < 0 || isBefore.test(oldestFirst.get(i).backup()) ? extend(i, i + 1, isBehind) : null;
             if (found != null) {
@@ -57,8 +73,7 @@ final class StoreHistory {
     }
 
     /**
-     * Extends a backup with the journals of the backups from an index on. If a restore has forked the history, also
-     * tries the second branch.
+     * Extends a backup with the journals of the backups from an index on. If the journal forks without a new id, also tries the second branch.
      */
     private @Nullable Found extend(int index, int from, Predicate<Backup> isBehind) throws IOException {
         Backup base = index < 0 ? null : oldestFirst.get(index).backup();

@@ -59,14 +59,14 @@ final class SuddenLoss {
         boolean sawFolder = after.origin().otherBytes() >= 0;
         for (Origin.StoreMark was : before.origin().stores()) {
             String store = was.path().isEmpty() ? "the store" : "the store in " + was.path();
-            Origin.StoreMark now = after.origin().stores().stream()
-                    .filter(each -> each.path().equals(was.path()))
-                    .findFirst()
-                    .orElse(null);
+            Origin.StoreMark now = after.origin().storeAt(was.path());
             if (now == null ? sawFolder : !was.path().isEmpty() && now.id() != was.id()) {
                 return store + " is gone";
             }
-            if (now != null && now.position() < was.position() && (was.id() == 0 || was.id() == now.id())) {
+            if (now != null
+                    && now.position() < was.position()
+                    && !after.origin().supersedes(before.origin(), was.path())
+                    && (was.id() == 0 || was.id() == now.id())) {
                 return store + " went back from position " + was.position() + " to " + now.position();
             }
         }

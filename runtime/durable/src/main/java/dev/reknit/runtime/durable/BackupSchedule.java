@@ -4,13 +4,16 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.backup.BackupRepository.Details;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
 import dev.reknit.runtime.durable.backup.KnownRepository;
+import dev.reknit.runtime.durable.history.Archive;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.metrics.BackupMeters;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.SharedFiles;
@@ -18,7 +21,9 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.time.SystemTime;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -182,6 +187,29 @@ public final class BackupSchedule {
         return period.compareTo(SOON) < 0 ? period : SOON;
     }
 
+    /**
+     * Backs up a closed store if its schedule retains the journal, and returns the first position that the next backup
+     * needs. Reports a failure, and then returns 0.
+     */
+    public static long releaseJournal(Folder store, StoreSettings own, @Nullable KeyProvider keys) {
+        Environment environment = Environment.current();
+        StoreSettings settings = own.part(PART, WORDS);
+        if (settings.text(TO, "").isEmpty()
+                || settings.duration(EVERY, Duration.ZERO).isZero()) {
+            return Long.MAX_VALUE;
+        }
+        BackupTarget target = target(settings);
+        String knownId = new KnownRepository(store, false, target).id();
+        try (BackupRepository backups =
+                target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, knownId)) {
+            Backup backup = backups.backUpStore(store, BackupOptions.DEFAULTS);
+            return backup.hasDamagedStore() ? 0 : backup.position() + 1;
+        } catch (StoreException failure) {
+            environment.publish(StoreCode.BACKUP_FAILED.at(store, own.name(), target, failure));
+            return 0;
+        }
+    }
+
     private Duration since(Instant time) {
         return Duration.between(time, environment.clock().instant());
     }
@@ -243,14 +271,15 @@ public final class BackupSchedule {
 
     private Backup backUp(
             BackupRepository backups, Store store, KnownRepository known, BackupOptions options, Duration period) {
-        List<Backup> own = StoreBackups.of(backups, backups.sourceOf(StoreBackups.files(store)));
-        own.forEach(this::count);
+        List<Details> own = Archive.detailsOf(backups, backups.sourceOf(StoreBackups.files(store)));
+        own.forEach(each -> count(each.backup()));
         if (openedAt >= 0) {
             spareFormerStore(backups, store, own);
             openedAt = -1;
         }
         boolean isDue = own.isEmpty() || !isRecent(own.get(own.size() - 1), store, period);
-        Backup backup = isDue ? write(backups, store, options) : own.get(own.size() - 1);
+        Backup backup =
+                isDue ? write(backups, store, options) : own.get(own.size() - 1).backup();
         count(backup);
         keepLog(backup.position() + 1);
         if (store.failure() == null) {
@@ -276,28 +305,43 @@ public final class BackupSchedule {
     }
 
     /**
-     * Protects the last backup from retention if the store was lost or restored, since that backup may be the only copy
-     * of the former state.
+     * Protects the last backup from retention if the store has gone back without a restore, since that backup may be
+     * the only copy of the former state.
      */
-    private void spareFormerStore(BackupRepository backups, Store store, List<Backup> own) {
+    private void spareFormerStore(BackupRepository backups, Store store, List<Details> own) {
         List<String> hosts = List.of("", SharedFiles.thisHost());
-        List<Backup> all = !own.isEmpty()
+        List<Details> all = !own.isEmpty()
                 ? own
                 : backups.details().stream()
                         .filter(each ->
                                 each.path().equals(String.valueOf(store.files())) && hosts.contains(each.host()))
-                        .map(BackupRepository.Details::backup)
                         .toList();
-        Backup last = all.isEmpty() ? null : all.get(all.size() - 1);
-        if (last != null && last.position() > openedAt && !last.ended().isAfter(opened)) {
+        if (all.isEmpty()
+                || history(store).supersedes(all.get(all.size() - 1).info().history())) {
+            return;
+        }
+        Backup last = all.get(all.size() - 1).backup();
+        if (last.position() > openedAt && !last.ended().isAfter(opened)) {
             Backup kept = last.name().isEmpty() ? backups.name(last, "former-store") : last;
             environment.publish(StoreCode.BACKUP_AHEAD_OF_STORE.at(store, name, target, kept.number(), kept.name()));
         }
     }
 
-    private boolean isRecent(Backup last, Store store, Duration period) {
-        Duration age = since(last.ended());
-        return !age.isNegative() && age.compareTo(period) < 0 && (copies || last.position() <= store.durable());
+    private static History history(Store store) {
+        try {
+            return History.of(StoreBackups.files(store));
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read the history of the store in " + store, e);
+        }
+    }
+
+    private boolean isRecent(Details last, Store store, Duration period) {
+        Duration age = since(last.backup().ended());
+        return !age.isNegative()
+                && age.compareTo(period) < 0
+                && (copies
+                        || (last.backup().position() <= store.durable()
+                                && last.info().history().id() == history(store).id()));
     }
 
     private Backup write(BackupRepository backups, Store store, BackupOptions options) {

@@ -4,6 +4,7 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.shipping.SiteRepositories;
+import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
@@ -74,15 +75,23 @@ public final class BackupTarget {
         }
     }
 
-    /** Opens the store that was shipped here, for reading; null if this target is a plain folder and not a site. */
-    public @Nullable Folder readShippedStore() {
+    /** Opens this target as the site of a shipped store; null if it is a plain folder or repository. */
+    public @Nullable Standby site() {
         Path path = path();
         try {
-            return path != null
-                            && (!Files.isDirectory(path)
-                                    || SharedFiles.list(path).stream().anyMatch(BackupFile::isStored))
-                    ? null
-                    : SiteRepositories.readStore(location.text(), loader);
+            if (path != null && !Files.isDirectory(path)) {
+                return null;
+            }
+            return SiteRepositories.standby(location.text(), loader);
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read the store that was shipped to " + this, e);
+        }
+    }
+
+    /** Opens the newest state that was shipped here; null if there is none. Released, but {@link #site} replaces it. */
+    public @Nullable Folder readShippedStore() {
+        try (Standby site = site()) {
+            return site == null ? null : SiteRepositories.readStore(location.text(), loader);
         } catch (IOException e) {
             throw StoreException.on("Cannot read the store that was shipped to " + this, e);
         }

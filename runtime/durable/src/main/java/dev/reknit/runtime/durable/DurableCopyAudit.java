@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.backup.RetainedJournal;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ForwardingStore;
@@ -9,8 +10,11 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.internal.CopyAudit;
+import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.time.Instant;
 import java.util.List;
@@ -18,12 +22,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Audits copies of stores of durable objects, and their backups.
+ * Audits copies of stores of durable objects, and their backups. Also prunes a closed store that passes the audit.
  *
  * @hidden Internal; not part of the API.
  */
 @SuppressWarnings("exports") // Public only to be instantiated by name.
-public final class DurableCopyAudit implements CopyAudit {
+public final class DurableCopyAudit implements CopyAudit, StoreLayout.JournalPruner {
     /** Called by the runtime. */
     public DurableCopyAudit() {}
 
@@ -55,6 +59,11 @@ public final class DurableCopyAudit implements CopyAudit {
                 .reduce((one, later) -> later)
                 .orElse(null);
         return new Repository(List.copyOf(broken.values()), newest);
+    }
+
+    @Override
+    public void prune(Folder store, StoreSettings settings) throws IOException {
+        RetainedJournal.prune(store, settings);
     }
 
     /** A view of a store that skips the contents of checkpoints, since the caller verifies their checksums. */

@@ -5,26 +5,35 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.format.RecordErasure;
 import dev.reknit.runtime.durable.history.Archive;
+import dev.reknit.runtime.durable.history.ArchiveSearch;
 import dev.reknit.runtime.durable.history.ErasedObjects;
 import dev.reknit.runtime.durable.history.ObjectHistory;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.ObjectImport;
+import dev.reknit.runtime.durable.history.SourceCopies;
 import dev.reknit.runtime.durable.history.Timeline;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCopy;
+import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.UnfinishedRestore;
 import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.History;
+import dev.reknit.runtime.store.internal.JournalCopy;
+import dev.reknit.runtime.store.internal.StagedFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -32,6 +41,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -58,6 +68,10 @@ public final class StoreRestore {
     private boolean isExact = true;
     private boolean replace;
     private boolean alone;
+    private boolean continues;
+    private List<JournalCopy> shipped = List.of();
+    private @Nullable Folder replaced;
+    private @Nullable Instant reached;
 
     /**
      * Prepares a restore.
@@ -87,6 +101,32 @@ public final class StoreRestore {
     }
 
     /**
+     * Sets whether a store that is restored to another folder succeeds its original, and so continues its source of
+     * backups. The default is false.
+     */
+    public StoreRestore continuing(boolean does) {
+        continues = does;
+        return this;
+    }
+
+    /** Lets a point-in-time restore use the journals of a site, which has to stay open. */
+    public StoreRestore using(Standby site) {
+        shipped = site.histories();
+        return this;
+    }
+
+    /** Lets a rehearsal use the journal of the store that the real restore would replace. That store is only read. */
+    public StoreRestore insteadOf(Folder store) {
+        replaced = store;
+        return this;
+    }
+
+    /** Returns the time up to which calls are restored, if no journal reached the requested moment; otherwise null. */
+    public @Nullable Instant reachedOnly() {
+        return reached;
+    }
+
+    /**
      * Returns the restored objects that had a checkpoint which is in no backup. Their journaled calls are restored;
      * other changes since the preceding backup may be missing.
      */
@@ -104,19 +144,41 @@ public final class StoreRestore {
 
     /** Restores the whole store from a backup, and returns the last position of its journal. */
     public long all(Backup backup, Folder target) {
+        return all(backup, target, backup.begun());
+    }
+
+    private long all(Backup backup, Folder target, Instant asOf) {
         BackupRepository.StoreState state = backups.findStore(source, backup::equals, backup::equals);
-        if (state == null) {
+        History history = Archive.detailsOf(backups, source).stream()
+                .filter(each -> each.backup().equals(backup))
+                .map(each -> each.info().history())
+                .findFirst()
+                .orElse(null);
+        if (state == null || history == null) {
             throw Archive.nowhere(backups, source, Moment.of(backup), "it was deleted meanwhile");
         }
         try (Folder files = state.files()) {
             if (hasStore(new UnfinishedRestore(target))) {
                 refuseDamaged(backup, files);
             }
-            copy(files, target).finish();
+            String copyId = continuedCopyId();
+            finish(copy(files, target), history.branch(History.Cause.RESTORE, backup.position(), asOf), copyId);
             return backup.position();
         } catch (IOException e) {
             throw failure(target, e);
         }
+    }
+
+    private @Nullable String continuedCopyId() {
+        return continues ? new SourceCopies(backups, source).copyId() : null;
+    }
+
+    private static void finish(UnfinishedRestore folder, History history, @Nullable String copyId) throws IOException {
+        history.saveIn(folder);
+        if (copyId != null) {
+            StoreLayout.setCopyId(folder, copyId);
+        }
+        folder.finish();
     }
 
     /** Refuses to replace a store by a backup of a store that was already damaged when it was backed up. */
@@ -133,30 +195,112 @@ public final class StoreRestore {
         }
     }
 
-    /** Restores the whole store to a point in time, and returns the last position of its journal. */
+    /**
+     * Restores the whole store to a point in time, and returns the last position of its journal. The journal comes from
+     * the backups, then from the store that is replaced, then from {@linkplain #using a site}.
+     */
     public long all(Moment moment, Folder target) {
-        List<Backup> all = Archive.backupsOf(backups, source);
-        if (moment.isTime() && !all.isEmpty() && all.stream().allMatch(moment::isBefore)) {
-            return all(all.get(all.size() - 1), target);
-        }
-        try (Archive archive = Archive.until(backups, source, moment, keys)) {
-            Timeline timeline = archive.timeline(null, null);
-            requireComplete(archive, timeline);
-            UnfinishedRestore folder = copy(
-                    StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline)), target);
-            // Packs and some checkpoints written after the backup are not restored, so the journal must not refer to
-            // them.
-            StoreFiles.erase(
-                    folder,
-                    archive.from() + 1,
-                    keys,
-                    (position, type, data) -> RecordErasure.withoutFiles(JournalRecord.read(position, type, data)));
-            eraseAbsent(timeline, archive.from(), folder);
-            folder.finish();
-            return timeline.last();
+        try {
+            boolean hasStore = hasStore(new UnfinishedRestore(target));
+            if (hasStore) {
+                StagedFolder.finishInterrupted(target);
+            }
+            Folder former = replaced != null ? replaced : hasStore ? target : null;
+            SourceCopies copies = new SourceCopies(backups, source);
+            JournalCopy own = former == null ? null : copies.inFolder(former);
+            List<JournalCopy> others = new ArrayList<>(own == null ? List.of() : List.of(own));
+            others.addAll(copies.atSite(shipped));
+            try (Archive archive = new ArchiveSearch(backups, source, moment, keys).until(others)) {
+                Backup only = archive.onlyBackup();
+                Timeline timeline = only == null ? archive.timeline(null, null) : null;
+                noteReach(archive, timeline);
+                if (reached != null && former != null) {
+                    refuseToDiscard(former, own, archive);
+                }
+                return timeline == null
+                        ? all(Objects.requireNonNull(only), target, asOf(moment))
+                        : all(archive, timeline, target, own != null && replaced == null);
+            }
         } catch (IOException e) {
             throw failure(target, e);
         }
+    }
+
+    private void noteReach(Archive archive, @Nullable Timeline timeline) {
+        boolean reaches = timeline == null ? archive.asOf().equals(Instant.MAX) : archive.reachesMoment(timeline);
+        Backup base = archive.state().base();
+        reached =
+                reaches ? null : Collections.max(List.of(archive.asOf(), base == null ? Instant.EPOCH : base.begun()));
+    }
+
+    /** Returns the time before which the restored store has every call. */
+    private Instant asOf(Moment moment) {
+        // A time in the future must not vouch for calls that the original acknowledges after the restore.
+        Instant time = Collections.min(List.of(moment.time(), Instant.now()));
+        return reached != null
+                ? reached
+                : moment.isTime() ? time.truncatedTo(ChronoUnit.MILLIS).plusMillis(1) : Instant.EPOCH;
+    }
+
+    /** Refuses to replace a store that may have calls before the moment, which the restore could not reach. */
+    private void refuseToDiscard(Folder former, @Nullable JournalCopy own, Archive archive) {
+        boolean isLater = own != null
+                && own.info().history().began().isAfter(archive.moment().time());
+        boolean isDamaged = own != null && !own.asOf().equals(Instant.MAX);
+        if (!isLater
+                && (isDamaged
+                        || StoreView.of(former, null).durable() > archive.view().durable())) {
+            throw new StoreException(
+                    "The backups reach only " + reached + ", and the store in " + former
+                            + " has later records that cannot be joined to them, and would be lost. "
+                            + (isDamaged
+                                    ? "Repair it first, with reknit repair --from"
+                                    : "Back it up first, with reknit backup")
+                            + "; or choose a backup with --backup.",
+                    null);
+        }
+    }
+
+    /**
+     * Writes the store as of a moment.
+     *
+     * @param isStaged whether the target's own files may be needed, so that they are replaced in one atomic step
+     */
+    private long all(Archive archive, Timeline timeline, Folder target, boolean isStaged) throws IOException {
+        requireComplete(archive, timeline);
+        Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline));
+        History history = archive.history().branch(History.Cause.RESTORE, timeline.last(), asOf(archive.moment()));
+        String copyId = continuedCopyId();
+        if (!isStaged || !archive.isJoined()) {
+            finish(write(archive, timeline, files, target), history, copyId);
+            return timeline.last();
+        }
+        StagedFolder staged = new StagedFolder(target, target);
+        try {
+            finish(write(archive, timeline, files, staged), history, null);
+            Verification.of(staged, keys).flaws().stream().findFirst().ifPresent(each -> {
+                throw new StoreCorruptException(target.toString(), each);
+            });
+        } catch (IOException | RuntimeException e) {
+            StagedFolder.deleteStaged(target);
+            throw e;
+        }
+        new UnfinishedRestore(target).prepare();
+        staged.commitAndDelete();
+        return timeline.last();
+    }
+
+    private UnfinishedRestore write(Archive archive, Timeline timeline, Folder files, Folder target)
+            throws IOException {
+        UnfinishedRestore folder = copy(files, target);
+        // Packs and some checkpoints written after the backup are not restored, so the journal must not refer to them.
+        StoreFiles.erase(
+                folder,
+                archive.from() + 1,
+                keys,
+                (position, type, data) -> RecordErasure.withoutFiles(JournalRecord.read(position, type, data)));
+        eraseAbsent(timeline, archive.from(), folder);
+        return folder;
     }
 
     /**
@@ -295,7 +439,8 @@ public final class StoreRestore {
                 return written;
             }
             Store there = isNew ? null : StoreView.of(folder, keys);
-            Archive joined = there == null ? null : Archive.before(there, backups, source, moment, keys);
+            ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
+            Archive joined = there == null ? null : search.before(there);
             if (joined == null && !isNew && !alone) {
                 throw Timeline.refused(
                         "The object",
@@ -303,8 +448,10 @@ public final class StoreRestore {
                                 + " lack part of its journal since that moment, so its transaction partners are"
                                 + " unknown. If it has none, pass --alone");
             }
-            try (Archive archive = joined != null ? joined : Archive.until(backups, source, moment, keys)) {
+            try (Archive archive =
+                    joined != null ? joined : search.until(new SourceCopies(backups, source).atSite(shipped))) {
                 Timeline timeline = archive.timeline(joined == null ? null : there, null);
+                noteReach(archive, timeline);
                 requireComplete(archive, timeline);
                 Identity identity = only(timeline, wanted, moment);
                 List<Recipe> recipes =

@@ -35,6 +35,8 @@ public enum StoreCode implements Condition {
             ERROR, "local file damaged or missing, the standby site keeps its good state", "store site reason", ""),
     SHIPPING_SITE_DAMAGE(
             WARN, "object at the standby site damaged or missing, shipping it again", "store site reason", ""),
+    SHIPPING_HISTORY_ABANDONED(
+            WARN, "restored store continues at a standby site that has later calls", "store site reason", ""),
     STORE_RESTORED_ON_START(WARN, "empty store restored from the standby site", "store site position asOf", ""),
     STANDBY_UPDATE_FAILED(WARN, "standby copy not updated, reads may be stale", "reason", ""),
     QUORUM_MEMBER_UNAVAILABLE(WARN, "quorum member unavailable", "reason", ""),
@@ -74,6 +76,7 @@ public enum StoreCode implements Condition {
             "file system cannot fsync directories, a power failure may lose new files",
             "",
             "keep the store on a local disk"),
+    JOURNAL_PRUNED_FOR_SPACE(WARN, "disk nearly full, retained journal segments deleted", "store segments", ""),
     JOURNAL_TAIL_TRUNCATED(WARN, "torn write at the end of the journal discarded", "file offset reason", ""),
     JOURNAL_PREALLOCATION_FAILED(
             WARN,

@@ -5,6 +5,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.internal.CopyAudit;
+import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -195,7 +196,7 @@ final class BackupShipper {
         }
         byte[] current = Files.readAllBytes(path.resolve(ID));
         if (upload == null || !own.equals(term) || !Arrays.equals(current, id)) {
-            upload = new Upload(site, folder, cargoOf(current), own.token(), listener);
+            upload = new Upload(site, folder, cargoOf(current), own.token(), History.ORIGINAL, listener);
             sweeper = new Sweeper(site, settings.grace(), listener);
             term = own;
             id = current;

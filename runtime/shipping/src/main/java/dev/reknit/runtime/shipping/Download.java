@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -105,6 +107,47 @@ final class Download {
         return found.stream()
                 .filter(each -> existing.containsAll(each.objects().keySet()))
                 .toList();
+    }
+
+    /** Returns the newest readable index; null if there is none. */
+    @Nullable
+    Manifest newestIndex() throws IOException {
+        List<ObjectName> all = ObjectName.list(site, cargo);
+        for (int i = all.size() - 1; i >= 0; i--) {
+            Manifest index = all.get(i).isIndex() ? indexIfWhole(all.get(i)) : null;
+            if (index != null) {
+                return index;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Manifest indexIfWhole(ObjectName name) throws IOException {
+        try {
+            return index(name);
+        } catch (DamageException damaged) {
+            return null;
+        }
+    }
+
+    /** Returns the last readable state of each history that the site retains, newest first. */
+    List<Manifest> lastOfEachHistory() throws IOException {
+        List<ObjectName> all = ObjectName.list(site, cargo);
+        Map<Long, Manifest> found = new LinkedHashMap<>();
+        for (int i = all.size() - 1; i >= 0; i--) {
+            Manifest index = all.get(i).isIndex() ? indexIfWhole(all.get(i)) : null;
+            if (index != null && !found.containsKey(index.history().id())) {
+                ObjectName last = index.name();
+                while (all.contains(last.next(ObjectName.TAIL))) {
+                    last = last.next(ObjectName.TAIL);
+                }
+                Download download = new Download(site, cargo);
+                download.choose(last.generation());
+                found.put(
+                        index.history().id(), Objects.requireNonNullElse(download.latestIfWhole(damage -> {}), index));
+            }
+        }
+        return List.copyOf(found.values());
     }
 
     /** Returns the latest shipped state, or null if nothing was shipped. */

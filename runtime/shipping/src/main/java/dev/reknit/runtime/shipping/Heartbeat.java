@@ -81,6 +81,17 @@ record Heartbeat(
         }
     }
 
+    /** Returns the heartbeat of a token, or else of the latest term before it that has one; null if there is none. */
+    static @Nullable Heartbeat latest(Site site, long token) throws IOException {
+        for (long each : Terms.tokens(site.list(), PREFIX).headSet(token, true).descendingSet()) {
+            Heartbeat beat = read(site, each);
+            if (beat != null) {
+                return beat;
+            }
+        }
+        return null;
+    }
+
     /** Watches the site until the holder of a term shows a sign of life, or has clearly missed a heartbeat. */
     static boolean isAlive(Site site, long token, Clock clock, ShippingListener listener) throws IOException {
         Heartbeat first = read(site, token);

@@ -48,7 +48,8 @@ final class LossGuard {
         }
         Map<String, StoreFiles.Part> parts = new TreeMap<>();
         local.forEach(each -> parts.put(each.name(), each));
-        if (pin.erasures() == 0) {
+        // A store that records the start of recovery may have pruned older segments itself, on a full disk.
+        if (pin.erasures() == 0 && !StoreLayout.hasRecoveryStart(folder)) {
             lostSegments(local.get(0).name())
                     .forEach(each -> parts.put(each, upload.substitute(each, "the file is missing")));
         }

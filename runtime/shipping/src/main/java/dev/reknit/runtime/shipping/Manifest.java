@@ -1,14 +1,20 @@
 package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.Checksummed;
+import dev.reknit.runtime.store.internal.CopyInfo;
+import dev.reknit.runtime.store.internal.ForwardingFolder;
+import dev.reknit.runtime.store.internal.History;
+import dev.reknit.runtime.store.internal.JournalCopy;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a folder at one moment, and the site objects that hold their bytes.
@@ -19,6 +25,7 @@ import java.util.stream.Collectors;
  * @param writtenMillis the start of the grace period of the previous generation; later than {@code millis} in a
  *     takeover
  * @param followsErasure whether earlier generations hold erased data, and so get no grace period
+ * @param history that of the store; the original for a backup repository
  */
 record Manifest(
         ObjectName name,
@@ -26,8 +33,12 @@ record Manifest(
         long millis,
         long writtenMillis,
         SortedMap<String, ShippedFile> files,
-        boolean followsErasure) {
+        boolean followsErasure,
+        History history) {
+    /** The version of tails, and of the indexes of a store that has its original history. */
     static final int VERSION = 2;
+
+    private static final int WITH_HISTORY = 3;
 
     Manifest with(List<Tail> tails) {
         SortedMap<String, ShippedFile> changed = new TreeMap<>(files);
@@ -35,7 +46,13 @@ record Manifest(
         for (Tail each : tails) {
             each.applyTo(changed);
             result = new Manifest(
-                    result.name.next(ObjectName.TAIL), each.position(), each.millis(), writtenMillis, changed, false);
+                    result.name.next(ObjectName.TAIL),
+                    each.position(),
+                    each.millis(),
+                    writtenMillis,
+                    changed,
+                    false,
+                    history);
         }
         return result;
     }
@@ -51,23 +68,47 @@ record Manifest(
         return files.values().stream().mapToLong(ShippedFile::end).sum();
     }
 
+    /**
+     * Returns a time before which this state has every acknowledged call. An idle primary ships nothing, so its
+     * heartbeat shows that the state is still current.
+     */
+    Instant asOf(Site site) throws IOException {
+        Heartbeat beat = Heartbeat.read(site, name.token());
+        return Instant.ofEpochMilli(
+                Math.max(millis, beat != null && beat.position() == position ? beat.asOfMillis() : 0));
+    }
+
+    /** Opens this state of a store. Closing its files leaves the site open. */
+    JournalCopy open(Download download, @Nullable String copyId) throws IOException {
+        return new JournalCopy(
+                ForwardingFolder.borrow(new ShippedFolder(download, files)),
+                new CopyInfo(history, position, copyId, !history.equals(History.ORIGINAL) || "".equals(copyId)),
+                asOf(download.site()));
+    }
+
     byte[] bytes() {
-        return Checksummed.write(VERSION, out -> {
+        boolean isOriginal = history.equals(History.ORIGINAL);
+        return Checksummed.write(isOriginal ? VERSION : WITH_HISTORY, out -> {
             out.writeLong(position);
             out.writeLong(millis);
             out.writeLong(writtenMillis);
             out.writeBoolean(followsErasure);
             writeFiles(out, files);
+            if (!isOriginal) {
+                history.write(out);
+            }
         });
     }
 
     static Manifest of(byte[] bytes, ObjectName name) throws IOException {
-        DataInputStream in = Checksummed.read(bytes, VERSION, name.toString());
+        DataInputStream in = Checksummed.read(bytes, WITH_HISTORY, name.toString());
         long position = in.readLong();
         long millis = in.readLong();
         long written = bytes[0] > 1 ? in.readLong() : millis;
         boolean followsErasure = bytes[0] > 1 && in.readBoolean();
-        return new Manifest(name, position, millis, written, readFiles(in, bytes[0]), followsErasure);
+        SortedMap<String, ShippedFile> files = readFiles(in, bytes[0]);
+        History history = bytes[0] < WITH_HISTORY ? History.ORIGINAL : History.read(in);
+        return new Manifest(name, position, millis, written, files, followsErasure, history);
     }
 
     static void writeFiles(DataOutputStream out, Map<String, ShippedFile> files) throws IOException {

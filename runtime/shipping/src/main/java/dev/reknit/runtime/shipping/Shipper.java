@@ -124,7 +124,7 @@ final class Shipper {
             confirm(own); // A request may have failed because the site was taken over, or is gone.
         }
         if (upload == null) {
-            upload = new Upload(site, folder, ObjectName.STORE, own.token(), listener);
+            upload = new Upload(site, folder, ObjectName.STORE, own.token(), tenure.history(), listener);
             guard = new LossGuard(folder, upload, keys);
         }
         Set<String> lostObjects = lost.getAndSet(Set.of());

@@ -392,6 +392,11 @@ final class Shipping implements ShippingListener {
         report(StoreCode.SHIPPING_SITE_DAMAGE, reason);
     }
 
+    @Override
+    public void abandoned(String reason) {
+        report(StoreCode.SHIPPING_HISTORY_ABANDONED, reason);
+    }
+
     private synchronized void signal() {
         notifyAll();
     }

@@ -13,4 +13,7 @@ interface ShippingListener {
 
     /** Called when an object at the site is damaged or missing, and will be sent again. */
     default void siteDamage(String reason) {}
+
+    /** Called when a restored store continues at a site that has later records. */
+    default void abandoned(String reason) {}
 }

@@ -52,6 +52,20 @@ public final class SiteRepositories {
         });
     }
 
+    /** Opens a site for reading its states; null if no store was shipped there. */
+    public static @Nullable Standby standby(String address, @Nullable ClassLoader loader) throws IOException {
+        Site site = retrying(address, loader);
+        boolean hasStore = false;
+        try {
+            hasStore = !ObjectName.list(site, ObjectName.STORE).isEmpty();
+            return hasStore ? new Standby(site, loader) : null;
+        } finally {
+            if (!hasStore) {
+                site.close();
+            }
+        }
+    }
+
     /**
      * Opens, for reading, the newest state of the store that was shipped to a site. The folder is empty if no store was
      * shipped.

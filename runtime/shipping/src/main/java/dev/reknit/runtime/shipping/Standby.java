@@ -9,12 +9,15 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.History;
+import dev.reknit.runtime.store.internal.JournalCopy;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,23 +107,46 @@ public final class Standby implements AutoCloseable {
         });
     }
 
+    /**
+     * Returns the states of the store that the site retains, oldest first, by their names. Their files are valid while this standby is open.
+     */
+    @SuppressWarnings("exports")
+    public Map<String, JournalCopy> states() {
+        return attempt("list the generations", () -> {
+            Map<String, JournalCopy> all = new LinkedHashMap<>();
+            for (Manifest each : store.generations()) {
+                all.put(each.name().generation(), each.open(store, null));
+            }
+            return all;
+        });
+    }
+
+    /** Returns the last state of each history that the site retains, newest first; otherwise like {@link #states}. */
+    @SuppressWarnings("exports")
+    public List<JournalCopy> histories() {
+        return attempt("list the generations", () -> {
+            List<JournalCopy> all = new ArrayList<>();
+            for (Manifest each : store.lastOfEachHistory()) {
+                Heartbeat beat = Heartbeat.latest(site, each.name().token());
+                all.add(each.open(store, beat == null ? null : beat.copyId()));
+            }
+            return all;
+        });
+    }
+
+    /** Returns the state that a takeover would fetch; otherwise like {@link #states}. */
+    @SuppressWarnings("exports")
+    public JournalCopy newest() {
+        return attempt("read the store", () -> shipped(store.latest()).open(store, null));
+    }
+
     /** Returns the names of the shipped backup repositories. */
     public List<String> repositories() {
         return attempt("list the repositories", () -> BackupShipper.cargoes(site));
     }
 
-    /**
-     * Describes a shipped state. An idle primary ships nothing, so its heartbeat is used to show that the state is
-     * still current.
-     */
     private Shipment shipment(Manifest manifest, long token) throws IOException {
-        Heartbeat beat = Heartbeat.read(site, manifest.name().token());
-        long asOf = beat != null && beat.position() == manifest.position() ? beat.asOfMillis() : 0;
-        return new Shipment(
-                token,
-                manifest.position(),
-                Instant.ofEpochMilli(Math.max(asOf, manifest.millis())),
-                manifest.dataBytes());
+        return new Shipment(token, manifest.position(), manifest.asOf(site), manifest.dataBytes());
     }
 
     /**
@@ -214,9 +240,11 @@ public final class Standby implements AutoCloseable {
                 check.accept(folder);
             }
             Shipment shipment = shipment(last, term.token());
-            adopt(term, last);
+            History history = last.history().branch(History.Cause.TAKEOVER, last.position(), shipment.time());
+            adopt(term, last, history);
+            history.saveIn(folder);
             inherit(folder, term, last);
-            Ticket.NONE.holding(term, site).saveIn(folder);
+            Ticket.NONE.holding(term, site, history).saveIn(folder);
             release(folder);
             return shipment;
         }
@@ -227,12 +255,13 @@ public final class Standby implements AutoCloseable {
      * files.
      */
     private void inherit(Folder folder, Term takeover, Manifest state) throws IOException {
-        Heartbeat beat = Heartbeat.read(site, takeover.token() - 1);
-        if (beat == null) {
-            return;
-        }
-        StoreLayout.setCopyId(folder, beat.copyId());
-        if (beat.letsRunsResume() && !isEarlierState && beat.position() <= state.position()) {
+        Heartbeat beat = Heartbeat.latest(site, takeover.token() - 1);
+        StoreLayout.setCopyId(folder, beat == null ? "" : beat.copyId());
+        if (beat != null
+                && beat.term().token() == takeover.token() - 1
+                && beat.letsRunsResume()
+                && !isEarlierState
+                && beat.position() <= state.position()) {
             SmallFiles.replace(folder, StoreLayout.WORKFLOWS, new byte[0]);
         }
     }
@@ -273,14 +302,14 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    private void adopt(Term term, Manifest last) throws IOException {
+    private void adopt(Term term, Manifest last, History history) throws IOException {
         for (String each : BackupShipper.cargoes(site)) {
             Manifest kept = new Download(site, each).latestIfWhole(reportedWhenFetched -> {});
             if (kept != null) {
-                adopt(term, each, kept);
+                adopt(term, each, kept, History.ORIGINAL);
             }
         }
-        adopt(term, ObjectName.STORE, last);
+        adopt(term, ObjectName.STORE, last, history);
         Term next = terms.read(term.token() + 1);
         if (next != null) {
             throw new IOException(next.holder() + " has taken over at the same time; continue there");
@@ -288,22 +317,45 @@ public final class Standby implements AutoCloseable {
         terms.cut(term.token(), last.position());
     }
 
-    private void adopt(Term term, String cargo, Manifest state) throws IOException {
+    private void adopt(Term term, String cargo, Manifest state, History history) throws IOException {
         ObjectName name = new ObjectName(cargo, term.token(), 1, ObjectName.INDEX);
         site.create(
                 name.toString(),
-                new Manifest(name, state.position(), state.millis(), System.currentTimeMillis(), state.files(), false)
+                new Manifest(
+                                name,
+                                state.position(),
+                                state.millis(),
+                                System.currentTimeMillis(),
+                                state.files(),
+                                false,
+                                history)
                         .bytes());
     }
 
     /**
-     * Removes the standby mark, so that nothing more is fetched into a folder: for backups after a takeover, and for a
-     * store whose site is lost.
+     * Makes a standby the primary without its site, at the last position of its journal.
      */
+    public static void promote(Folder folder, long position) throws IOException {
+        History.of(folder)
+                .branch(History.Cause.TAKEOVER, position, Instant.EPOCH)
+                .saveIn(folder);
+        release(folder);
+    }
+
+    /** Removes the standby mark, so that nothing more is fetched into a folder. */
     public static void release(Folder folder) throws IOException {
         if (folder.list().contains(FolderStore.STANDBY)) {
             folder.delete(FolderStore.STANDBY);
             folder.sync();
+        }
+    }
+
+    /** Returns the address of the site that a store was last shipped to; empty if there is none, or it is unknown. */
+    public static String siteOf(Folder store) {
+        try {
+            return Ticket.in(store).site();
+        } catch (IOException damaged) {
+            return "";
         }
     }
 
@@ -397,6 +449,7 @@ public final class Standby implements AutoCloseable {
             Term term = Objects.requireNonNullElse(
                     terms.read(fetched.name().token()), Term.lost(fetched.name().token()));
             StoreLayout.resetBounds(folder);
+            fetched.history().saveIn(folder);
             StandbyMark after = new StandbyMark(
                     term.token(), term.claim(), fetched.position(), true, new SecureRandom().nextLong());
             after.saveIn(folder);

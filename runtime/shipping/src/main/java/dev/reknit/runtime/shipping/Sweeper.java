@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * generation has been read back. Not thread-safe.
  *
  * <p>It keeps a bounded sample of the generations that were superseded within the grace period: the previous
- * generation, the last generation of the previous run, and, for each quarter of the period, the first generation and
- * the first generation that ended a run.
+ * generation, the last generation of the previous run, and, for each quarter of the period, the first generation and the first generation that ended a run. It also keeps the last generation of each history.
  */
 final class Sweeper {
     private static final int SAMPLES = 4;
@@ -43,12 +42,13 @@ final class Sweeper {
 
     private long nextScrub = Long.MIN_VALUE;
 
-    private record Summary(ObjectName name, long millis, boolean followsErasure, Set<String> objects) {
+    private record Summary(ObjectName name, long millis, boolean followsErasure, long history, Set<String> objects) {
         static Summary of(Manifest index) {
             return new Summary(
                     index.name(),
                     index.writtenMillis(),
                     index.followsErasure(),
+                    index.history().id(),
                     Set.copyOf(index.objects().keySet()));
         }
     }
@@ -170,7 +170,9 @@ final class Sweeper {
                 kept.clear();
                 sampled.clear();
             } else if (now - next.millis < graceMillis
-                    && (sampled.add(List.of(each.millis * SAMPLES / graceMillis, endsRun)) || isRecent)) {
+                    && (sampled.add(List.of(each.millis * SAMPLES / graceMillis, endsRun))
+                            || isRecent
+                            || each.history != next.history)) {
                 kept.add(each);
             }
         }

@@ -6,6 +6,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The right of one store to ship to one site, as determined by the site's {@link Terms}. A {@link StoreFailedException}
- * from this class means that the store does not have this right, and must stop. Only one thread begins terms; any
+ * from this class means that the store does not have this right, and must stop. A restored store has the right to continue at the site of its original, unless that is running, or the site has the {@link History} of a later restore or takeover. Only one thread begins terms; any
  * thread may confirm them.
  */
 final class Tenure {
@@ -40,11 +41,19 @@ final class Tenure {
     private final Duration heartbeat;
     private final Clock clock;
     private final String place;
-    private final String copyId;
+    private volatile String copyId;
+    private volatile History history;
     private volatile boolean isSynchronous;
     private Ticket ticket;
     private long shippedPosition;
     private long shippedMillis;
+
+    /** The last position that the store shares with the history that it replaces at the site; -1 if it replaces none. */
+    private long cut = -1;
+
+    /** The position up to which the site had that history. */
+    private long abandonedUpTo;
+
     private ShippingListener listener = () -> {};
 
     /**
@@ -62,7 +71,11 @@ final class Tenure {
         this.clock = clock;
         place = place(folder);
         copyId = StoreLayout.copyId(folder);
+        history = History.of(folder);
         ticket = Ticket.in(folder);
+        if (isRestored() && !ticket.ending().isEmpty()) {
+            ticket = Ticket.NONE; // The store that had to stop has been replaced.
+        }
         if (!ticket.ending().isEmpty()) {
             throw new StoreFailedException(ticket.ending(), null);
         }
@@ -76,6 +89,15 @@ final class Tenure {
         return ticket().token() == 0;
     }
 
+    History history() {
+        return history;
+    }
+
+    /** Whether the store was restored, or promoted without its site, and has not begun a term since. */
+    private boolean isRestored() {
+        return history.isPromotedSince(ticket().history());
+    }
+
     /**
      * Returns the last term at the site, or null if the site is empty. Throws if that term does not belong to this
      * store.
@@ -83,13 +105,24 @@ final class Tenure {
     @Nullable
     Term check() throws IOException {
         Term last = terms.last();
-        if (last == null || ticket().owns(last)) {
+        if (last == null || ticket().owns(last) || (isRestored() && supersedesTheSite())) {
             return last;
         }
         Term next = terms.read(ticket().token() + 1);
         throw ticket().owns(terms.read(ticket().token()))
                 ? takenOver(next == null || ticket().owns(next) ? last : next)
                 : notOurs("it has another store, last shipped by " + last.holder());
+    }
+
+    /** Returns whether the site has this store, in a history that a restore has replaced with the store's own. */
+    private boolean supersedesTheSite() throws IOException {
+        Download download = new Download(site, ObjectName.STORE);
+        Manifest there = download.newestIndex();
+        return there != null && history.supersedes(there.history()) && isSameStore(download, there);
+    }
+
+    private boolean isSameStore(Download download, Manifest there) throws IOException {
+        return StoreLayout.id(new ShippedFolder(download, there.files())) == StoreLayout.id(folder);
     }
 
     Term begin(ShippingListener observer) throws IOException {
@@ -109,6 +142,9 @@ final class Tenure {
                 if (mayBeAnothers(last)) {
                     checkIsAbandoned(last);
                 }
+                if (!ticket().owns(last)) {
+                    succeed(last);
+                }
             } else {
                 shipped(0, 0);
             }
@@ -117,9 +153,11 @@ final class Tenure {
             note(known ->
                     (last == null || last.isLost() ? known : known.claiming(last.claim())).claiming(term.claim()));
             if (terms.begin(term)) {
-                note(known -> known.holding(term, site));
+                note(known -> known.holding(term, site, history));
                 if (last == null) {
                     site.delete(REFILL);
+                } else if (cut >= 0) {
+                    recordCut(term);
                 }
                 send(term, false);
                 return term;
@@ -127,19 +165,52 @@ final class Tenure {
         }
     }
 
-    /** Rejects this store if shipping it would remove data that the site already has. */
+    /** Makes a store that was restored to another folder the successor of the last holder, and of its backups. */
+    private void succeed(Term last) throws IOException {
+        Heartbeat beat = Heartbeat.latest(site, last.token());
+        if (beat != null) {
+            StoreLayout.setCopyId(folder, beat.copyId());
+            copyId = beat.copyId();
+        }
+        // The last holder may have run after the restore.
+        if (beat != null && beat.sentMillis() > history.began().toEpochMilli()) {
+            history = history.beginningNow();
+            history.saveIn(folder);
+        }
+    }
+
+    private void recordCut(Term term) throws IOException {
+        terms.cut(term.token(), cut);
+        if (abandonedUpTo > cut) {
+            listener.abandoned("the records from position " + (cut + 1) + " to " + abandonedUpTo
+                    + " stay there for ship.grace; see reknit generations");
+        }
+    }
+
+    /** Rejects this store if shipping it would remove data that the site has, unless a restore has asked for that. */
     private void checkContinues(Term last) throws IOException {
         Download download = new Download(site, ObjectName.STORE);
         Heartbeat beat = Heartbeat.read(site, last.token());
         Manifest there = download.latestIfWhole(reportedByTheUpload -> {});
+        Manifest index = there == null ? download.newestIndex() : there;
         long position = Math.max(there == null ? 0 : there.position(), beat == null ? 0 : beat.position());
-        if (position > ticket().resumedAt()) {
-            throw notOurs("its journal goes up to position " + position + ", and this is an older copy, of position "
-                    + ticket().resumedAt());
+        if (index != null && History.isUnknown(folder) && index.history().id() == ticket().history()) {
+            history = index.history();
+            history.saveIn(folder);
         }
-        if (last.isLost()
-                && there != null
-                && StoreLayout.id(new ShippedFolder(download, there.files())) != StoreLayout.id(folder)) {
+        long shared = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
+        cut = -1;
+        if (index == null ? isRestored() : supersedesTheSite()) {
+            cut = Math.min(shared, position);
+            abandonedUpTo = position;
+            shipped(0, 0);
+            return;
+        }
+        if (position > Math.min(shared, ticket().resumedAt())) {
+            throw notOurs("its journal goes up to position " + position + ", and this is an older copy, of position "
+                    + Math.min(shared, ticket().resumedAt()));
+        }
+        if (last.isLost() && there != null && !isSameStore(download, there)) {
             throw notOurs("it has another store");
         }
         if (there != null && there.position() < position) {
@@ -154,9 +225,8 @@ final class Tenure {
      * if it needed the lease that this process now holds.
      */
     private boolean mayBeAnothers(Term last) throws IOException {
-        if (last.isTakeover()
-                || last.token() > ticket().token()
-                || (guard.exists() && last.guard().exists())) {
+        boolean isOwnAttempt = ticket().owns(last) && last.token() > ticket().token();
+        if (last.isTakeover() || isOwnAttempt || (guard.exists() && last.guard().exists())) {
             return false;
         }
         Heartbeat beat = Heartbeat.read(site, last.token());
@@ -165,7 +235,7 @@ final class Tenure {
         }
         boolean isHere = last.holder().startsWith(folder + " (")
                 && last.holder().contains(" on " + SharedFiles.thisHost() + ",");
-        return !isHere && clock.instant().toEpochMilli() - shippedMillis < LONG_AGO.toMillis();
+        return !isHere && (cut >= 0 || clock.instant().toEpochMilli() - shippedMillis < LONG_AGO.toMillis());
     }
 
     private void checkIsAbandoned(Term last) throws IOException {

@@ -141,7 +141,7 @@ final class Terms {
         return site.create(name, bytes) || Arrays.equals(site.read(name), bytes);
     }
 
-    /** Records the journal position up to which a takeover has the data, for the former primary. */
+    /** Records the journal position up to which a takeover or a restored store has the data of the former primary. */
     void cut(long token, long position) throws IOException {
         boolean unused = site.create(CUT + token, Checksummed.write(out -> out.writeLong(position)));
     }
@@ -153,7 +153,7 @@ final class Terms {
         return bytes == null ? -1 : Checksummed.read(bytes, CUT + next).readLong();
     }
 
-    private static NavigableSet<Long> tokens(List<String> names, String prefix) {
+    static NavigableSet<Long> tokens(List<String> names, String prefix) {
         return names.stream()
                 .filter(each -> each.startsWith(prefix) && each.matches("\\w+-\\d{1,18}"))
                 .map(each -> Long.valueOf(each.substring(prefix.length())))

@@ -3,6 +3,7 @@ package dev.reknit.runtime.shipping;
 import dev.reknit.runtime.store.Checksummed;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -21,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param resumedAt the end of its journal when it was first opened after that term; a site with more records is ahead
  *     of it
  * @param ending why the store has stopped permanently; empty if it has not
+ * @param history the id of the history that the store had during its last term
  */
-record Ticket(long token, String site, List<Long> claims, long resumedAt, String ending) {
-    static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "");
+record Ticket(long token, String site, List<Long> claims, long resumedAt, String ending, long history) {
+    static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "", 0);
     static final String FILE = StoreLayout.TICKET;
 
     private static final int MAX_CLAIMS = 16;
@@ -37,19 +39,20 @@ record Ticket(long token, String site, List<Long> claims, long resumedAt, String
                 .distinct()
                 .limit(MAX_CLAIMS)
                 .toList();
-        return new Ticket(token, site, last, resumedAt, ending);
+        return new Ticket(token, site, last, resumedAt, ending, history);
     }
 
-    Ticket holding(Terms.Term term, Site at) {
-        return new Ticket(term.token(), at.toString(), claims, Long.MAX_VALUE, ending).claiming(term.claim());
+    Ticket holding(Terms.Term term, Site at, History shipped) {
+        return new Ticket(term.token(), at.toString(), claims, Long.MAX_VALUE, ending, shipped.id())
+                .claiming(term.claim());
     }
 
     Ticket resumed(long position) {
-        return new Ticket(token, site, claims, Math.min(resumedAt, position), ending);
+        return new Ticket(token, site, claims, Math.min(resumedAt, position), ending, history);
     }
 
     Ticket ended(String why) {
-        return new Ticket(token, site, claims, resumedAt, why);
+        return new Ticket(token, site, claims, resumedAt, why, history);
     }
 
     static Ticket in(Folder folder) throws IOException {
@@ -62,7 +65,13 @@ record Ticket(long token, String site, List<Long> claims, long resumedAt, String
         for (int left = in.readInt(); left > 0; left--) {
             claims.add(in.readLong());
         }
-        return new Ticket(in.readLong(), in.readUTF(), claims, in.readLong(), in.readUTF());
+        return new Ticket(
+                in.readLong(),
+                in.readUTF(),
+                claims,
+                in.readLong(),
+                in.readUTF(),
+                in.available() > 0 ? in.readLong() : 0);
     }
 
     Ticket saveIn(Folder folder) throws IOException {
@@ -75,6 +84,7 @@ record Ticket(long token, String site, List<Long> claims, long resumedAt, String
             out.writeUTF(site);
             out.writeLong(resumedAt);
             out.writeUTF(ending);
+            out.writeLong(history);
         }));
         return this;
     }

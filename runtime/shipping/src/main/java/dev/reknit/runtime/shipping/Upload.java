@@ -6,6 +6,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.History;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,6 +39,7 @@ final class Upload {
     private final Folder folder;
     private final ShippingListener listener;
     private final Download download;
+    private final History history;
     private final SortedMap<String, ShippedFile> sent = new TreeMap<>();
 
     /** The files whose sent extents are known to be a prefix of their valid content. */
@@ -58,6 +60,9 @@ final class Upload {
     private boolean isRewritten;
     private boolean followsErasure;
 
+    /** Whether the site still has another history, in which the same names may stand for other files. */
+    private boolean isOfOtherHistory;
+
     /**
      * An index with its tails.
      *
@@ -66,7 +71,9 @@ final class Upload {
     record Generation(Manifest index, Map<String, List<Extent>> objects) {}
 
     /** Continues from the newest readable state at the site. */
-    Upload(Site site, Folder folder, String cargo, long token, ShippingListener listener) throws IOException {
+    Upload(Site site, Folder folder, String cargo, long token, History history, ShippingListener listener)
+            throws IOException {
+        this.history = history;
         this.site = site;
         this.folder = folder;
         this.listener = listener;
@@ -77,6 +84,7 @@ final class Upload {
                 .reduce(new ObjectName(cargo, token, 0, ObjectName.INDEX), (one, later) -> later);
         Manifest there = download.latestIfWhole(listener::siteDamage);
         if (there != null) {
+            isOfOtherHistory = there.history().id() != history.id();
             sent.putAll(there.files());
             lost.addAll(there.objects().keySet());
             existing.forEach(each -> lost.remove(each.toString()));
@@ -110,8 +118,9 @@ final class Upload {
         followsErasure = true;
     }
 
+    /** Returns the names of the files that the site has of this history. */
     Set<String> names() {
-        return sent.keySet();
+        return isOfOtherHistory ? Set.of() : sent.keySet();
     }
 
     /** Opens the content that a file will have at the site after the next shipment. */
@@ -164,7 +173,7 @@ final class Upload {
             flaw = Flaw.damaged(name, 0, "the file is missing");
         }
         if (flaw != null) {
-            if (!sent.containsKey(name)) {
+            if (!names().contains(name)) {
                 throw new StoreCorruptException(folder.toString(), flaw);
             }
             substitute(name, flaw.text());
@@ -236,7 +245,7 @@ final class Upload {
             planned.put(each, new FilePlan(each, bundler).compacting(mustMove).withGrowth());
         }
         bundler.finish();
-        Manifest index = new Manifest(last, position, millis, millis, resolved(planned), followsErasure);
+        Manifest index = new Manifest(last, position, millis, millis, resolved(planned), followsErasure, history);
         check.run();
         objects = new ConcurrentHashMap<>(index.objects());
         write(last.toString(), index.bytes());
@@ -250,6 +259,7 @@ final class Upload {
         tails = 0;
         garbageLeft = TOLERATED_GARBAGE + index.dataBytes() / 2;
         isRewritten = false;
+        isOfOtherHistory = false;
         followsErasure = false;
         return new Generation(index, objects);
     }

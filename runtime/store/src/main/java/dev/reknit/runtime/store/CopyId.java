@@ -13,7 +13,7 @@ import java.util.HexFormat;
  */
 final class CopyId {
     static final String FILE = "copy-id";
-    private static final String UNFINISHED = FILE + ".tmp";
+
     private static final int MAX_BYTES = 64;
 
     private CopyId() {}
@@ -53,7 +53,7 @@ final class CopyId {
      * Durably sets the copy id of a folder. The id must be a value that {@link #of} has returned for another folder.
      */
     static void set(Folder folder, String id) throws IOException {
-        if (!of(folder).equals(id)) {
+        if (read(folder).isEmpty() || !of(folder).equals(id)) {
             write(folder, id.isEmpty() ? original(StoreLayout.id(folder)) : id);
         }
     }
@@ -80,14 +80,6 @@ final class CopyId {
     }
 
     private static void write(Folder folder, String line) throws IOException {
-        if (folder.list().contains(UNFINISHED)) {
-            folder.delete(UNFINISHED);
-        }
-        try (DataFile file = folder.create(UNFINISHED)) {
-            file.write(0, StandardCharsets.ISO_8859_1.encode(line));
-            file.force();
-        }
-        folder.rename(UNFINISHED, FILE);
-        folder.sync();
+        AtomicFiles.replace(folder, FILE, line.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -76,17 +76,30 @@ final class FileCipher {
         records.limit(end).position(start);
     }
 
+    /** Encrypts in place a record at the start of a buffer, which has a nonce from its encryption with another key. */
+    void encryptWithItsNonce(ByteBuffer record) {
+        byte[] nonce = new byte[NONCE];
+        record.get(Frame.HEADER, nonce);
+        encrypt(record, 0, nonce, 0);
+        Frame.sealAgain(record, 0, salt, scratch);
+    }
+
     private void encrypt(ByteBuffer records, int at) {
-        int length = Frame.length(records, at) - OVERHEAD;
-        int start = at + Frame.HEADER + NONCE;
         if (nextNonce == nonces.length) {
             RANDOM.nextBytes(nonces);
             nextNonce = 0;
         }
+        encrypt(records, at, nonces, nextNonce);
+        nextNonce += NONCE;
+    }
+
+    private void encrypt(ByteBuffer records, int at, byte[] nonce, int nonceOffset) {
+        int length = Frame.length(records, at) - OVERHEAD;
+        int start = at + Frame.HEADER + NONCE;
         ensure(length + TAG);
         records.get(start, from, 0, length);
         try {
-            begin(Cipher.ENCRYPT_MODE, nonces, nextNonce);
+            begin(Cipher.ENCRYPT_MODE, nonce, nonceOffset);
             bind(Frame.sequence(records, at), Frame.type(records, at), Frame.form(records, at));
             int read = 0;
             int written = 0;
@@ -97,9 +110,8 @@ final class FileCipher {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Cannot encrypt by AES/GCM", e);
         }
-        records.put(start - NONCE, nonces, nextNonce, NONCE);
+        records.put(start - NONCE, nonce, nonceOffset, NONCE);
         records.put(start, to, 0, length + TAG);
-        nextNonce += NONCE;
     }
 
     /**

@@ -165,7 +165,7 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
             return "a restore into this store was interrupted; run it again, with --replace";
         }
         if (bytes.getLong(0) == StoreLayout.REPAIR_MAGIC) {
-            return "a repair of this store was interrupted; run it again";
+            return "a repair or restore of this store was interrupted; run it again";
         }
         if (bytes.getInt(CHECKSUM) != checksum(bytes)) {
             return "the header's checksum is wrong";

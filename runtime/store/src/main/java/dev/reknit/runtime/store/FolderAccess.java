@@ -272,6 +272,11 @@ final class FolderAccess implements DirectAccess {
                 - from.getValue().bytesUpTo(position);
     }
 
+    /** Returns the first position of the segment that has a position; 0 if it is pruned. */
+    long segmentOf(long position) {
+        return Objects.requireNonNullElse(segments.floorKey(position), 0L);
+    }
+
     @Override
     public void onNewSegment(Runnable newListener) {
         listener = newListener;

@@ -96,6 +96,7 @@ public final class FolderStore implements Store {
                 log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
             }
             check(folder, newest, log.durable());
+            healHistory(folder);
             opened = new FolderStore(folder, log, snapshots);
             return opened;
         } finally {
@@ -118,6 +119,14 @@ public final class FolderStore implements Store {
             }
         } catch (IOException e) {
             throw StoreException.on("Cannot list the files in " + folder, e);
+        }
+    }
+
+    private static void healHistory(Folder folder) {
+        try {
+            HistoryFiles.heal(folder);
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read the history of the store in " + folder, e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.Parts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,9 @@ public final class FolderStoreProvider implements StoreProvider {
     static final String TYPE = "folder";
 
     private static final String FOLDER = "folder";
+
+    /** A disk is nearly full if it has no room for this many segments. */
+    private static final long SPARE_SEGMENTS = 4;
 
     /** Called by the service loader. */
     public FolderStoreProvider() {}
@@ -35,7 +39,34 @@ public final class FolderStoreProvider implements StoreProvider {
     public Store open(StoreSettings settings) {
         refuseMembers(settings);
         FolderStoreSettings form = FolderStoreSettings.of(settings);
-        return FolderStore.openConfigured(DiskFolder.open(folder(settings)), form, settings);
+        DiskFolder folder = DiskFolder.open(folder(settings));
+        if (folder.path().toFile().getUsableSpace()
+                < SPARE_SEGMENTS * form.log().segmentBytes()) {
+            makeRoom(folder, settings);
+        }
+        return FolderStore.openConfigured(folder, form, settings);
+    }
+
+    /**
+     * Prunes the journal that was retained while backups or shipping failed. An open store would do that only after it
+     * has written more records. Closes the folder on failure.
+     */
+    private static void makeRoom(Folder folder, StoreSettings settings) {
+        boolean isDone = false;
+        try {
+            if (!RecoveryStart.segmentsBefore(folder, Long.MAX_VALUE).isEmpty()) {
+                for (StoreLayout.JournalPruner each : Parts.of(StoreLayout.JournalPruner.class)) {
+                    each.prune(folder, settings);
+                }
+            }
+            isDone = true;
+        } catch (IOException e) {
+            throw StoreException.on("Cannot prune the journal in " + folder, e);
+        } finally {
+            if (!isDone) {
+                FolderStore.close(folder);
+            }
+        }
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.reknit.runtime.store;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -240,7 +239,7 @@ final class JournalRepair {
             long required = following != null ? following - 1 : endsCleanly ? merge.end() : Long.MAX_VALUE - 1;
             for (Folder each : copies) {
                 if (!merge.missing(required).isEmpty()) {
-                    addCopy(merge, each, first);
+                    addCopy(merge, each, headerFor(first));
                 }
             }
             last = following != null || endsCleanly ? required : Math.max(merge.end(), reach);
@@ -257,9 +256,12 @@ final class JournalRepair {
         }
     }
 
-    private static void addCopy(SegmentMerge merge, Folder copy, long first) {
+    private static void addCopy(SegmentMerge merge, Folder copy, FileHeader wanted) {
         try {
-            merge.add(copy.open(Segments.name(first)));
+            FileHeader copied = header(copy, wanted.number());
+            if (copied == null || copied.key().equals(wanted.key())) {
+                merge.add(copy.open(wanted.file()));
+            }
         } catch (IOException | StoreException missingOrDamaged) {
             // The next copy may have the remaining records. Records that no copy has are reported as lost.
         }
@@ -282,80 +284,5 @@ final class JournalRepair {
         // provided that the store's key is unchanged.
         return (typical == null || !typical.key().isEmpty() ? secrets : StoreEncryption.NONE)
                 .header(FileHeader.Kind.SEGMENT, id, first, extent);
-    }
-
-    /**
-     * Returns whether a journal and an older copy have the same history as far as they overlap. A store that was
-     * restored to an earlier moment keeps its id, but has other records at the same positions.
-     */
-    static boolean agree(Folder one, Folder other) throws IOException {
-        FileHeader ones = typicalHeader(one);
-        FileHeader others = typicalHeader(other);
-        if (ones == null || others == null) {
-            return true;
-        }
-        if (ones.id() != others.id() || splitsSegmentOf(one, other) || splitsSegmentOf(other, one)) {
-            return false;
-        }
-        if (Segments.in(other).get(0) > Collections.max(Segments.in(one))) {
-            // The other journal begins after this one ends. So the other journal is a clone that has advanced further,
-            // unless this store has lost its newest segments.
-            return !JournalBounds.check(one).isEmpty();
-        }
-        for (long first : new TreeSet<>(Segments.in(one)).descendingSet()) {
-            FileHeader header = header(one, first);
-            FileHeader same = header(other, first);
-            if (header != null && same != null && header.id() == ones.id()) {
-                return haveSameRecords(one, header, other, same);
-            }
-        }
-        return true;
-    }
-
-    /** Returns whether one journal starts a segment at a position that the other has within a segment. */
-    private static boolean splitsSegmentOf(Folder one, Folder other) throws IOException {
-        NavigableSet<Long> others = new TreeSet<>(Segments.in(other));
-        long scanned = 0;
-        for (long first : Segments.in(one)) {
-            Long around = others.floor(first);
-            if (around != null && around != first && around != scanned) {
-                scanned = around;
-                if (SegmentScan.of(other, around, 0, Reading.NOTHING).next() > first) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private static boolean haveSameRecords(Folder one, FileHeader header, Folder other, FileHeader same)
-            throws IOException {
-        try (DataFile oneFile = one.open(header.file());
-                DataFile otherFile = other.open(same.file())) {
-            Frames ones = new Frames(oneFile, Math.min(oneFile.size(), header.extent()), header.id(), header.number());
-            Frames others = new Frames(otherFile, Math.min(otherFile.size(), same.extent()), same.id(), same.number());
-            boolean hasOther = others.nextIntact(Long.MAX_VALUE);
-            while (ones.nextIntact(Long.MAX_VALUE)) {
-                while (hasOther && others.nextSequence() < ones.nextSequence()) {
-                    hasOther = others.nextIntact(Long.MAX_VALUE);
-                }
-                if (hasOther && others.nextSequence() == ones.nextSequence() && !isSameUnlessErased(ones, others)) {
-                    return false;
-                }
-            }
-            return true;
-        }
-    }
-
-    /**
-     * Returns whether two records are equal, allowing for an erasure, which replaces a record with a marker or shortens
-     * it.
-     */
-    private static boolean isSameUnlessErased(Frames one, Frames other) {
-        return one.type() == Frame.CLOSED
-                || other.type() == Frame.CLOSED
-                || (one.type() == other.type()
-                        && one.stored().remaining() < other.stored().remaining())
-                || one.stored().equals(other.stored());
     }
 }

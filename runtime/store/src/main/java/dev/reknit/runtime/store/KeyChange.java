@@ -1,12 +1,11 @@
 package dev.reknit.runtime.store;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -72,55 +71,16 @@ final class KeyChange {
     }
 
     private static void replace(Folder folder, FileHeader header, StoreEncryption secrets) throws IOException {
-        FileHeader next = secrets.withCurrentKey(header);
         SegmentErasure.deleteTemporary(folder);
         try (DataFile from = folder.open(header.file());
-                DataFile to = folder.create(SegmentErasure.TEMPORARY)) {
-            to.write(0, next.bytes());
-            long first = header.kind() == FileHeader.Kind.SEGMENT ? header.number() : 1;
-            Frames frames = new Frames(from, from.size(), header.id(), first);
-            copy(
-                    frames,
-                    Objects.requireNonNull(secrets.cipher(header)),
-                    Objects.requireNonNull(secrets.cipher(next)),
-                    to);
-            Segments.zero(to, frames.nextOffset(), from.size()); // Also drops a torn write, as opening would.
+                DataFile to = folder.create(SegmentErasure.TEMPORARY);
+                InputStream bytes = new Reencryption(from, header, from.size(), secrets)) {
+            for (long at = 0; at < from.size(); at += CHUNK) {
+                to.write(at, ByteBuffer.wrap(bytes.readNBytes(CHUNK)));
+            }
             to.force();
-        } catch (GeneralSecurityException e) {
-            throw new IOException(header.file() + " cannot be decrypted", e);
         }
         folder.rename(SegmentErasure.TEMPORARY, header.file());
         folder.sync();
-    }
-
-    private static void copy(Frames frames, FileCipher old, FileCipher current, DataFile to)
-            throws IOException, GeneralSecurityException {
-        ByteBuffer out = ByteBuffer.allocate(CHUNK);
-        long written = FileHeader.BYTES;
-        while (frames.next()) {
-            ByteBuffer stored = frames.stored();
-            int length = stored.remaining() - Frame.HEADER;
-            if (out.remaining() < Frame.size(length)) {
-                written += flush(out, current, to, written);
-                out = out.capacity() < Frame.size(length) ? ByteBuffer.allocate(Frame.size(length)) : out;
-            }
-            int at = out.position();
-            out.put(stored).put(new byte[Frame.size(length) - Frame.HEADER - length]);
-            int form = Frame.form(out, at);
-            if ((form & Frame.ENCRYPTED) != 0) {
-                ByteBuffer plain = old.decrypt(
-                        Frame.sequence(out, at), Frame.type(out, at), form, out.slice(at + Frame.HEADER, length));
-                out.put(at + Frame.HEADER + FileCipher.NONCE, plain, 0, plain.remaining());
-            }
-        }
-        flush(out, current, to, written);
-    }
-
-    private static int flush(ByteBuffer records, FileCipher cipher, DataFile to, long offset) throws IOException {
-        int length = records.flip().remaining();
-        cipher.encrypt(records);
-        to.write(offset, records);
-        records.clear();
-        return length;
     }
 }

@@ -4,6 +4,7 @@ import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.lock.Lease;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ final class NamedStore extends ForwardingStore {
     private final AtomicLong unsaved = new AtomicLong();
 
     private volatile long keptFrom = Long.MAX_VALUE;
+
+    /** The segment that this process has last recorded as the {@link RecoveryStart}. */
+    private volatile long recoveryStart;
 
     NamedStore(String name, Store store, OnFailure onFailure, Environment environment) {
         super(store);
@@ -107,9 +111,22 @@ final class NamedStore extends ForwardingStore {
 
     @Override
     public void prune(long before) {
-        long end = Math.min(before, keptFrom);
-        tokens.carry(end);
-        store.prune(end);
+        tokens.carry(before);
+        store.prune(Math.min(before, keptFrom));
+        if (store.directAccess() instanceof FolderAccess access && store.files() instanceof DiskFolder folder) {
+            recordStart(folder, access.segmentOf(before));
+        }
+    }
+
+    private void recordStart(Folder folder, long segment) {
+        if (segment > store.first() && segment != recoveryStart) {
+            try {
+                RecoveryStart.record(folder, segment);
+                recoveryStart = segment;
+            } catch (IOException e) {
+                throw StoreException.on("Cannot prune the journal in " + folder, e);
+            }
+        }
     }
 
     /** Retains the journal from a position on, regardless of requests to prune it. */

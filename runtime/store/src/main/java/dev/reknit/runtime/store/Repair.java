@@ -83,7 +83,7 @@ public final class Repair {
 
     /** Returns whether an older and a newer copy of a store agree on the records that both have. */
     public static boolean haveSameHistory(Folder newer, Folder older) throws IOException {
-        return JournalRepair.agree(newer, older);
+        return RecordComparison.agree(newer, older);
     }
 
     /** Returns the id of a journal that may be damaged; 0 if no segment reveals it. */
@@ -166,6 +166,7 @@ public final class Repair {
             }
             Verification before = Verification.of(folder);
             if (before.isDamaged()) {
+                RecoveryStart.delete(folder);
                 repair.snapshots(before);
                 repair.log(before);
                 JournalBounds.reset(folder);

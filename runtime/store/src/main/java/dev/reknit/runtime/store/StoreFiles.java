@@ -170,7 +170,7 @@ public final class StoreFiles {
      * @param first the number in the segment's name
      */
     public static boolean goesOn(DataFile earlier, DataFile later, long first) throws IOException {
-        return continues(earlier, later, first, true);
+        return RecordComparison.continues(earlier, later, first, true);
     }
 
     /**
@@ -178,29 +178,15 @@ public final class StoreFiles {
      * indistinguishable from an erased one.
      */
     public static boolean continuesExactly(DataFile earlier, DataFile later, long first) throws IOException {
-        return continues(earlier, later, first, false);
+        return RecordComparison.continues(earlier, later, first, false);
     }
 
-    private static boolean continues(DataFile earlier, DataFile later, long first, boolean allowsErasure)
-            throws IOException {
-        FileHeader header = FileHeader.read(earlier, FileHeader.Kind.SEGMENT, first);
-        if (header == null || !header.equals(FileHeader.read(later, FileHeader.Kind.SEGMENT, first))) {
-            return false;
-        }
-        Frames before = new Frames(earlier, header.extent(), header.id(), first);
-        Frames after = new Frames(later, header.extent(), header.id(), first);
-        while (before.next()) {
-            if (!after.next()) {
-                return false;
-            }
-            boolean isErased = after.type() == Frame.CLOSED
-                    || (after.type() == before.type()
-                            && after.stored().remaining() < before.stored().remaining());
-            if (!(allowsErasure && isErased) && !after.stored().equals(before.stored())) {
-                return false;
-            }
-        }
-        return true;
+    /** Returns whether the last record of a log is the mark of a clean close. */
+    public static boolean endsWithClose(Folder folder) throws IOException {
+        List<Long> firsts = Segments.in(folder);
+        SegmentScan last =
+                firsts.isEmpty() ? null : SegmentScan.of(folder, firsts.get(firsts.size() - 1), 0, Reading.NOTHING);
+        return last != null && last.next() > last.first() && last.closed();
     }
 
     /** Returns the total size of the log and the snapshots. The store may be in use. */

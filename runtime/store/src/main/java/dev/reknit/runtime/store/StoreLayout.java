@@ -1,12 +1,14 @@
 package dev.reknit.runtime.store;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -36,6 +38,12 @@ public final class StoreLayout {
      */
     public static final String WORKFLOWS = "resume-workflows";
 
+    /** The file that distinguishes a restored or copied store from its original. */
+    public static final String COPY_ID = CopyId.FILE;
+
+    /** The two files that each hold the ancestry of a journal that was restored, taken over or copied. */
+    public static final List<String> HISTORY = List.of("journal-history", "journal-history-copy");
+
     /** The prefix of the files that a repair prepares. */
     public static final String STAGED = "repair-";
 
@@ -54,6 +62,15 @@ public final class StoreLayout {
             StandardCharsets.US_ASCII.encode("RKNIT").asReadOnlyBuffer();
 
     private StoreLayout() {}
+
+    /**
+     * Frees disk space before a store is opened. That requires knowledge of both durable objects and backups, so a
+     * module that depends on both provides the implementation.
+     */
+    public interface JournalPruner {
+        /** Deletes the {@linkplain #retainedBefore retained segments} of a closed store, as far as that loses nothing. */
+        void prune(Folder store, StoreSettings settings) throws IOException;
+    }
 
     /** Returns whether a file holds data, and so belongs into every copy of the store. */
     public static boolean isData(String name) {
@@ -79,10 +96,11 @@ public final class StoreLayout {
     }
 
     /**
-     * Durably deletes the file that states the journal's bounds. Called before the segments of a closed store are
+     * Durably deletes the files that state the journal's bounds and the start of recovery. Called before the segments of a closed store are
      * replaced.
      */
     public static void deleteBounds(Folder folder) throws IOException {
+        RecoveryStart.delete(folder);
         JournalBounds.delete(folder);
     }
 
@@ -91,12 +109,29 @@ public final class StoreLayout {
         JournalBounds.reset(folder);
     }
 
+    /** Returns the segments before a position that only backups or the site need, oldest first. */
+    public static List<String> retainedBefore(Folder folder, long position) throws IOException {
+        return RecoveryStart.segmentsBefore(folder, position);
+    }
+
+    /** Deletes the segments of {@link #retainedBefore} from a closed store. Writes no data. */
+    public static void pruneRetained(Folder folder, long position) throws IOException {
+        RecoveryStart.prune(folder, position);
+    }
+
+    /** Returns whether a store has recorded the oldest segment that recovery needs, and has that segment. */
+    public static boolean hasRecoveryStart(Folder folder) throws IOException {
+        return RecoveryStart.isInJournal(folder);
+    }
+
     /** Returns whether a file belongs to the store: its data, and the bookkeeping that copies leave out. */
     public static boolean isOwn(String name) {
         boolean isTemporary = name.endsWith(TMP);
         String base = isTemporary ? name.substring(0, name.length() - TMP.length()) : name;
         return isData(base)
                 || isBounds(name)
+                || RecoveryStart.isName(name)
+                || HISTORY.contains(base)
                 || LOCAL.contains(base)
                 || (isTemporary && (TEMPORARY.contains(base) || base.startsWith(STAGED)));
     }
@@ -167,6 +202,38 @@ public final class StoreLayout {
      */
     public static List<String> changeKey(Folder folder, KeyProvider keys) throws IOException {
         return KeyChange.run(folder, keys);
+    }
+
+    /**
+     * Returns the id of the key of a data file; empty if it is not encrypted, or its header is damaged.
+     *
+     * @param keys null to skip the check of the key
+     * @throws StoreException if the key is missing or wrong; providers may throw exceptions of their own
+     */
+    public static String keyOf(Folder folder, String name, @Nullable KeyProvider keys) throws IOException {
+        try (DataFile file = folder.open(name)) {
+            FileHeader header = header(file, name);
+            if (header != null && keys != null) {
+                new StoreEncryption(keys).cipher(header);
+            }
+            return header == null ? "" : header.key();
+        }
+    }
+
+    /**
+     * Returns the first bytes of an encrypted data file as they are under the current key. Damaged records become
+     * zeros.
+     *
+     * @param end the number of bytes, which must not end within a record
+     */
+    public static InputStream withCurrentKey(DataFile file, String name, long end, KeyProvider keys)
+            throws IOException {
+        return new Reencryption(file, Objects.requireNonNull(header(file, name)), end, new StoreEncryption(keys));
+    }
+
+    private static @Nullable FileHeader header(DataFile file, String name) throws IOException {
+        return FileHeader.readCorrected(
+                file, Objects.requireNonNull(kind(name)), Long.parseLong(name.substring(0, name.indexOf('.'))));
     }
 
     /**

@@ -49,8 +49,8 @@ public final class UnfinishedRestore implements Folder {
         }
     }
 
-    /** Marks the folder as being restored, and pauses the workflows of its store. */
-    public void begin(String note) throws IOException {
+    /** Pauses the workflows of the store, and records its identity. Precedes any change to its data. */
+    public void prepare() throws IOException {
         List<String> names = folder.list();
         if (names.contains(StoreLayout.WORKFLOWS)) {
             folder.delete(StoreLayout.WORKFLOWS);
@@ -59,7 +59,12 @@ public final class UnfinishedRestore implements Folder {
         if (!names.contains(MARK)) {
             CopyId.keep(folder);
         }
-        if (names.contains(TEMPORARY)) {
+    }
+
+    /** {@linkplain #prepare Prepares} the folder, and marks it as being restored. */
+    public void begin(String note) throws IOException {
+        prepare();
+        if (folder.list().contains(TEMPORARY)) {
             folder.delete(TEMPORARY);
         }
         byte[] text = note.getBytes(StandardCharsets.UTF_8);
@@ -76,9 +81,10 @@ public final class UnfinishedRestore implements Folder {
         folder.sync();
     }
 
-    /** Deletes the log and the snapshots. */
+    /** Deletes the log, its history and the snapshots. */
     public void clear() throws IOException {
-        JournalBounds.delete(this);
+        StoreLayout.deleteBounds(this);
+        HistoryFiles.delete(this);
         for (long each : Snapshots.numbers(this)) {
             delete(Snapshot.file(each));
         }

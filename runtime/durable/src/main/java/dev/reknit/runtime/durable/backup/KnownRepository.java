@@ -45,6 +45,14 @@ public final class KnownRepository {
         }
     }
 
+    /** Returns the address of the repository that a store remembers; empty if there is none. */
+    public static String addressIn(Folder store) throws IOException {
+        byte[] bytes = SmallFiles.read(store, StoreLayout.REPOSITORY);
+        return bytes == null
+                ? ""
+                : new String(bytes, StandardCharsets.UTF_8).lines().findFirst().orElse("");
+    }
+
     public void remember(String id) {
         if (id.isEmpty() || id.equals(id())) {
             return;

@@ -20,6 +20,7 @@ import dev.reknit.runtime.store.StoreSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -312,8 +313,30 @@ public final class Compactor implements StoreExtension {
         cleanUp();
         Packs before = store.contents().leases().current();
         Map<Long, Identity> names = new HashMap<>(before.names(store.store()));
-        if (names.values().removeAll(identities) || identities.stream().anyMatch(before::mayHave)) {
+        if (hasTraceOf(before, identities)) {
+            names.values().removeAll(identities);
             install(PackErasure.rewrite(store.store(), before, identities, names, store.contents()::open));
+        }
+    }
+
+    private boolean hasTraceOf(Packs packs, Set<Identity> identities) {
+        return !Collections.disjoint(packs.names(store.store()).values(), identities)
+                || identities.stream().anyMatch(packs::mayHave);
+    }
+
+    /** Rejects a deletion that would have to rewrite a damaged pack. Must be called by the checkpoint writer. */
+    @Override
+    public void checkErasable(Set<Identity> identities) {
+        Packs packs = store.contents().leases().current();
+        for (Pack each : hasTraceOf(packs, identities) ? packs.all() : List.<Pack>of()) {
+            if (!each.findDamagedBlocks().isEmpty()) {
+                store.context().reportDamagedPacks();
+                throw new StoreException(
+                        "Nothing was deleted: " + Snapshot.file(each.snapshot().number()) + " in " + store.store()
+                                + " is damaged, and the deletion has to rewrite it. Stop the application, run"
+                                + " reknit repair --from with its backups or its site, and delete again.",
+                        each.blockDamage());
+            }
         }
     }
 

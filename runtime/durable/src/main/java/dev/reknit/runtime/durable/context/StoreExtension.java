@@ -45,6 +45,9 @@ public interface StoreExtension {
     /** Called when a tombstone has become durable. May be called by any thread. */
     default void removed() {}
 
+    /** Throws if {@link #erase} could not succeed. Called before a deletion begins. */
+    default void checkErasable(Set<Identity> identities) {}
+
     /** Erases every trace of deleted objects from the extension's own files in the store. */
     default void erase(Set<Identity> identities) {}
 

@@ -12,7 +12,9 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.internal.History;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
@@ -23,74 +25,57 @@ import org.jspecify.annotations.Nullable;
  * The backed-up files of a store, starting with the last backup before a given moment.
  *
  * @param view a read-only store over those files
+ * @param history the history of their journal
+ * @param limit the last position that can belong to the moment; later records are of another history
+ * @param asOf the files have all calls before this time; {@link Instant#MAX} if they are known to reach the moment
  */
-public record Archive(BackupRepository.StoreState state, StoreView view, Moment moment) implements AutoCloseable {
+public record Archive(
+        BackupRepository.StoreState state, StoreView view, Moment moment, History history, long limit, Instant asOf)
+        implements AutoCloseable {
 
-    /**
-     * Finds the files up to a moment. For a time after the newest backup, they end with that backup.
-     *
-     * @throws StoreException if the backups do not cover the moment
-     */
-    public static Archive until(BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys) {
-        List<Backup> all = backupsOf(backups, source);
-        BackupRepository.StoreState state = backups.findStore(source, moment::isBefore, moment::isBehind);
-        if (state == null && moment.isTime() && !all.isEmpty() && all.stream().noneMatch(moment::isBehind)) {
-            state = backups.findStore(source, moment::isBefore, all.get(all.size() - 1)::equals);
-        }
-        if (state == null) {
-            throw nowhere(
-                    backups,
-                    source,
-                    moment,
-                    all.isEmpty()
-                            ? "there is no backup of it"
-                            : "the journal between the preceding backup and that moment is incomplete");
-        }
-        return of(state, moment, keys);
-    }
-
-    /**
-     * Finds the backed-up files that a store's own journal continues. Returns null if a part of the journal is in
-     * neither the backups nor the store.
-     */
-    public static @Nullable Archive before(
-            Store store, BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys)
-            throws IOException {
-        List<Backup> all = backupsOf(backups, source);
-        for (int i = all.size() - 1; i >= 0 && all.get(i).position() + 1 >= store.first(); i--) {
-            BackupRepository.StoreState state = backups.findStore(source, moment::isBefore, all.get(i)::equals);
-            if (state == null) {
-                return null;
-            }
-            Archive archive = of(state, moment, keys);
-            if (archive.leadsTo(store)) {
-                return archive;
-            }
-            archive.close();
-            if (moment.isBefore(all.get(i))) {
-                return null;
-            }
-        }
-        return null;
-    }
-
-    private static Archive of(BackupRepository.StoreState state, Moment moment, @Nullable KeyProvider keys) {
+    /** Opens files that are not known to reach the moment. */
+    static Archive of(BackupRepository.StoreState state, Moment moment, History history, @Nullable KeyProvider keys) {
         StoreView view = StoreView.of(state.history(), keys);
         Flaw flaw = view.flaw();
         if (flaw != null && flaw.kind() == Flaw.Kind.DAMAGED) {
             throw new StoreCorruptException(view.toString(), flaw);
         }
-        return new Archive(state, view, moment);
+        return new Archive(state, view, moment, history, Long.MAX_VALUE, Instant.EPOCH);
+    }
+
+    Archive reaching(long position, Instant time) {
+        return new Archive(state, view, moment, history, position, time);
+    }
+
+    /** Returns whether the files have everything up to the moment, given their {@link #timeline}. */
+    public boolean reachesMoment(Timeline timeline) {
+        return asOf.equals(Instant.MAX) || timeline.last() < Math.min(limit, view.durable());
+    }
+
+    /** Returns whether some of the files come from another copy than a backup. */
+    public boolean isJoined() {
+        return state.files() instanceof JoinedFolder;
+    }
+
+    /** Returns the backup before the moment, if the files have nothing more than it; otherwise null. */
+    public @Nullable Backup onlyBackup() throws IOException {
+        Backup base = state.base();
+        boolean isAll = base != null
+                && moment.isTime()
+                && view.durable() == base.position()
+                && state.history().list().equals(state.files().list());
+        return isAll ? base : null;
     }
 
     /**
-     * Returns whether a store's journal is a continuation of these files. A store that was restored or recreated is
-     * not: it has different records at the same positions.
+     * Returns whether a store's journal is a continuation of these files. Histories cannot show that for a copy of the files, or a restore by an earlier release.
+     *
+     * @param last the position up to which records are compared
      */
-    private boolean leadsTo(Store store) {
+    boolean leadsTo(Store store, long last) {
         long from = Math.max(store.first(), view.first());
-        if (store.durable() < view.durable() || from > view.durable()) {
-            return store.durable() >= view.durable();
+        if (store.durable() < last || from > last) {
+            return store.durable() >= last;
         }
         // Compare only the records that the store still has, since it may have erased some. Skip the records about
         // checkpoints, since restores rewrite them.
@@ -98,7 +83,7 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
         CRC32C there = new CRC32C();
         CRC32C here = new CRC32C();
         store.read(from, (position, type, data) -> {
-            if (position <= view.durable() && isNeverRewritten(JournalRecord.read(position, type, data))) {
+            if (position <= last && isNeverRewritten(JournalRecord.read(position, type, data))) {
                 compared.set(Math.toIntExact(position - from));
                 there.update(data);
             }
@@ -133,7 +118,8 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
                 moment,
                 Set.copyOf(state.files().list()),
                 from(),
-                only);
+                only,
+                limit);
     }
 
     @Override
@@ -143,9 +129,16 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
 
     /** Returns the backups of a store, oldest first. */
     public static List<Backup> backupsOf(BackupRepository backups, String source) {
-        return backups.details().stream()
+        return detailsOf(backups, source).stream()
                 .map(BackupRepository.Details::backup)
-                .filter(each -> each.isStore() && each.source().equals(source))
+                .toList();
+    }
+
+    /** Describes the backups of a store, oldest first. */
+    public static List<BackupRepository.Details> detailsOf(BackupRepository backups, String source) {
+        return backups.details().stream()
+                .filter(each ->
+                        each.backup().isStore() && each.backup().source().equals(source))
                 .toList();
     }
 

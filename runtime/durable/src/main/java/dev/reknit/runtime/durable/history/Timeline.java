@@ -95,13 +95,20 @@ public final class Timeline {
 
     /** As the other constructor. If {@code only} is not null, only that object is indexed, which saves memory. */
     public Timeline(List<Store> stores, Moment moment, Set<String> given, long from, @Nullable Identity only) {
+        this(stores, moment, given, from, only, Long.MAX_VALUE);
+    }
+
+    /** As the other constructors. The records after {@code limit} are of a later history than the point in time. */
+    Timeline(List<Store> stores, Moment moment, Set<String> given, long from, @Nullable Identity only, long limit) {
         this.stores = stores;
         this.moment = moment;
         this.given = given;
         this.from = from;
         // A renamed object keeps its key.
         this.indexed = each -> only == null || Objects.equals(each.key(), only.key());
-        this.last = Math.min(moment.position(), stores.get(stores.size() - 1).durable());
+        this.last = Math.min(
+                Math.min(moment.position(), limit),
+                stores.get(stores.size() - 1).durable());
         PackFinder finder = new PackFinder(stores.get(0));
         stores.forEach(store -> store.snapshots().forEach(each -> note(store, each, finder)));
         this.packs = new BasePacks(stores.get(0), finder);
@@ -413,7 +420,7 @@ public final class Timeline {
                     && unit.parts().size() > 1
                     && unit.parts().stream().anyMatch(each -> numbers.contains(each.object()));
         });
-        return any[0] ? new Timeline(stores, moment, given, from) : this;
+        return any[0] ? new Timeline(stores, moment, given, from, null, last) : this;
     }
 
     /**

@@ -308,6 +308,8 @@ public final class DurableStore {
                             + " away",
                     null);
         }
+        CheckpointWriter.join(
+                submit(() -> context.extensions().forEach(each -> each.checkErasable(Set.copyOf(identities)))));
         List<DurableObject> alive = claims.keep(identities);
         CompletableFuture<@Nullable Void> deleted;
         try {

@@ -137,7 +137,7 @@ public final class Pack {
     }
 
     /** Reads every block, and returns the numbers of the damaged ones in order. */
-    List<Integer> findDamagedBlocks() {
+    public List<Integer> findDamagedBlocks() {
         for (int i = 0; i < index.blocks(); i++) {
             try {
                 block(i);
@@ -162,7 +162,7 @@ public final class Pack {
                 && damagedBlocks.containsKey(index.blockOf(identity));
     }
 
-    /** Returns whether a snapshot that has a pack's head is a {@linkplain PackErasure placeholder} for lost blocks. */
+    /** Returns whether a snapshot that has a pack's head is a placeholder for lost blocks, as an earlier release's erasure wrote it. */
     public static boolean isPlaceholder(Snapshot snapshot) {
         return snapshot.position() == 0;
     }

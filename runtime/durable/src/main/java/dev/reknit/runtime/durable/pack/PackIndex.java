@@ -30,11 +30,6 @@ final class PackIndex {
         return new PackIndex(new long[Math.toIntExact(entries * FILTER_BITS_PER_KEY / Long.SIZE + 1)]);
     }
 
-    /** Returns an index without blocks that has the Bloom filter of this one. */
-    PackIndex withFilterOnly() {
-        return new PackIndex(filter.clone());
-    }
-
     void addBlock(Identity first, long offset) {
         if (blocks() == offsets.length) {
             offsets = Arrays.copyOf(offsets, 2 * blocks());

@@ -20,13 +20,10 @@ public final class PackWriter {
 
     /** Begins a pack that builds on some older ones, newest first. */
     public PackWriter(SnapshotOutput output, List<Pack> bases, long maxEntries) {
-        this(output, bases, PackIndex.forAtMost(maxEntries));
-    }
 
-    PackWriter(SnapshotOutput output, List<Pack> bases, PackIndex index) {
         this.output = output;
         this.keepsTombstones = !bases.isEmpty();
-        this.index = index;
+        this.index = PackIndex.forAtMost(maxEntries);
         bases.forEach(each -> bytes.number(each.snapshot().number()));
         flush(Pack.HEAD);
     }
@@ -49,16 +46,6 @@ public final class PackWriter {
         index.add(entry);
         PackBlock.write(previous, entry, bytes);
         previous = entry;
-    }
-
-    /** Adds an unreadable block for the keys from {@code from} up to, but excluding, the next entry. */
-    void addLostBlock(Identity from) {
-        if (previous != null) {
-            flush(Pack.BLOCK);
-            previous = null;
-        }
-        index.addBlock(from, output.offset());
-        flush(Pack.LOST);
     }
 
     /** Ends the pack; {@code names} are as {@link Packs#names} returns them. */

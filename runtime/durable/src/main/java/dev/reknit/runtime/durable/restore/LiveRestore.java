@@ -10,6 +10,7 @@ import dev.reknit.runtime.durable.StoreRestore;
 import dev.reknit.runtime.durable.backup.BackupExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.history.Archive;
+import dev.reknit.runtime.durable.history.ArchiveSearch;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.ObjectImport;
 import dev.reknit.runtime.durable.history.PastState;
@@ -134,12 +135,13 @@ public final class LiveRestore {
             return load(own, own.withPartners(identity));
         }
         return schedule.using(backups -> {
-            try (Archive archive = Archive.before(
-                    store.store(),
-                    backups,
-                    backups.sourceOf(Objects.requireNonNull(store.store().files())),
-                    moment,
-                    schedule.keys())) {
+            try (Archive archive = new ArchiveSearch(
+                            backups,
+                            backups.sourceOf(
+                                    Objects.requireNonNull(store.store().files())),
+                            moment,
+                            schedule.keys())
+                    .before(store.store())) {
                 Timeline all = archive == null
                         ? own
                         : archive.timeline(store.store(), identity).includingPartnersOf(identity);

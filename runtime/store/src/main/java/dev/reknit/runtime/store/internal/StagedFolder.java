@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class StagedFolder implements Folder {
     private static final String STEPS = "0".repeat(20) + ".log";
     private static final String ASIDE = ".damaged";
+    private static final String REPLACED = StoreLayout.STAGED + "replaced-";
     private static final int CHUNK = 1 << 20;
 
     private final Folder store;
@@ -118,14 +119,24 @@ public final class StagedFolder implements Folder {
 
     /** Applies the changes to the store. Returns the new names of the {@link #discarded} files. */
     public synchronized List<String> commit() throws IOException {
+        return commit(true);
+    }
+
+    /** Applies the changes to the store, and deletes the {@link #discarded} files. */
+    public synchronized void commitAndDelete() throws IOException {
+        commit(false);
+    }
+
+    private synchronized List<String> commit(boolean keepsDiscarded) throws IOException {
         if (staging != store) {
             throw new IllegalStateException("The changes are staged outside of " + store);
         }
+        deleteReplaced(store);
         List<String> setAside = new ArrayList<>();
         StringBuilder steps = new StringBuilder();
         for (String each : discarded()) {
-            String aside = each + ASIDE;
-            for (int i = 2; original.contains(aside); i++) {
+            String aside = keepsDiscarded ? each + ASIDE : REPLACED + each;
+            for (int i = 2; keepsDiscarded && original.contains(aside); i++) {
                 aside = each + ASIDE + i;
             }
             setAside.add(aside);
@@ -133,7 +144,8 @@ public final class StagedFolder implements Folder {
         }
         for (Map.Entry<String, Source> each : files.entrySet()) {
             Source source = each.getValue();
-            if (isData(each.getKey()) && (source.isStaged || !each.getKey().equals(source.origin))) {
+            if ((isData(each.getKey()) || StoreLayout.HISTORY.contains(each.getKey()))
+                    && (source.isStaged || !each.getKey().equals(source.origin))) {
                 stage(source);
                 try (DataFile file = staging.open(source.name)) {
                     file.force();
@@ -185,7 +197,7 @@ public final class StagedFolder implements Folder {
                 String to = each.substring(each.indexOf(' ') + 1);
                 if (isStaged(from) == ofStaged && present.contains(from) && (ofStaged || !present.contains(to))) {
                     store.rename(from, to);
-                    if (!ofStaged) {
+                    if (!ofStaged && !to.startsWith(REPLACED)) {
                         Environment.current().publish(StoreCode.REPAIR_FILE_QUARANTINED.at(store, from, to));
                     }
                 }
@@ -197,6 +209,16 @@ public final class StagedFolder implements Folder {
         store.delete(STEPS);
         store.sync();
         StoreLayout.resetBounds(store);
+        deleteReplaced(store);
+    }
+
+    /** Must not be called while a commit is unfinished, since these files show which of its steps are done. */
+    private static void deleteReplaced(Folder store) throws IOException {
+        for (String each : store.list()) {
+            if (each.startsWith(REPLACED)) {
+                store.delete(each);
+            }
+        }
     }
 
     @Override

@@ -1,0 +1,430 @@
+package dev.reknit.cli.command;
+
+import static dev.reknit.cli.PackedStore.damage;
+import static dev.reknit.cli.PackedStore.files;
+import static dev.reknit.cli.PackedStore.town;
+import static dev.reknit.cli.Shops.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.cli.PackedStore;
+import dev.reknit.cli.ShippedShops;
+import dev.reknit.cli.ShippedShops.Moment;
+import dev.reknit.cli.Shops;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores to a moment, and how the restored store continues with its backups and its site. */
+@Tag("integration")
+@Timeout(300)
+class AfterRestoreTest {
+    private ShippedShops service;
+
+    /** The first run ends with a backup. */
+    @BeforeEach
+    void start(@TempDir Path root) throws IOException {
+        service = new ShippedShops(root);
+        service.serve(() -> service.shops.sell(1));
+    }
+
+    /** Sells in a shop twice, and returns the moment in between. */
+    private Moment sellTwice(int shop) {
+        List<Moment> moment = new ArrayList<>();
+        service.serve(() -> {
+            service.shops.sell(shop);
+            moment.add(service.mark());
+            service.shops.sell(shop);
+        });
+        return moment.get(0);
+    }
+
+    private void backUp() {
+        service.reknit(0, "backup", service.folder, "--to", service.backups);
+    }
+
+    private void replaceAt(Moment moment) {
+        service.reknit(0, "restore", service.backups, "--to", service.folder, "--replace", "--at", moment.time());
+        service.expect(moment.sales());
+    }
+
+    private void assertRestores(Moment moment, Object... from) {
+        Path restored = service.newFolder();
+        service.reknit(
+                0,
+                Stream.concat(Stream.of("restore", "--to", restored, "--at", moment.time()), Stream.of(from))
+                        .toArray());
+        assertThat(ShippedShops.salesIn(restored, service.keys)).isEqualTo(moment.sales());
+    }
+
+    @Test
+    void restoredStore_continuesItsSiteAndItsBackups_andTheAbandonedHistoryStays() {
+        Moment good = sellTwice(2);
+        Moment abandoned = sellTwice(3);
+        backUp();
+        Path standby = service.newFolder();
+        run(0, "standby", service.site, "--to", standby, "--once");
+
+        replaceAt(good);
+
+        service.assertStartsAndShips();
+        assertThat(service.notices).singleElement().asString().contains("SHIPPING_HISTORY_ABANDONED");
+        assertThat(service.listBackups())
+                .extracting(
+                        each -> each.get("name").asText(),
+                        each -> each.get("history").asText().isEmpty())
+                .extracting(each -> each.toList())
+                .containsExactly(List.of("", true), List.of("", true), List.of("", false));
+        assertRestores(abandoned, service.backups);
+        service.reknit(0, "takeover", service.site, "--to", standby);
+        assertThat(ShippedShops.salesIn(standby, service.keys)).isEqualTo(good.sales());
+    }
+
+    @Test
+    void abandonedBackups_expireUnderTheRetentionRules() {
+        Moment good = sellTwice(2);
+        service.serve(() -> service.shops.sellInAll(20));
+        backUp();
+        replaceAt(good);
+
+        service.reknit(0, "backup", service.folder, "--to", service.backups, "--keep", "1 latest");
+
+        assertThat(service.listBackups()).hasSize(1);
+    }
+
+    @Test
+    void abandonedCallsThatNoBackupHas_stayAtTheSiteOverRestarts() {
+        Moment good = sellTwice(2);
+        Moment abandoned = sellTwice(3);
+        replaceAt(good);
+        for (int i = 0; i < 3; i++) {
+            sellTwice(4);
+        }
+
+        assertRestores(abandoned, service.backups, "--site", service.site);
+        assertRestores(good, service.backups);
+        assertThat(service.reknit(1, "restore", service.backups, "--verify", "--at", abandoned.time()))
+                .contains("was not reached");
+    }
+
+    @Test
+    void eachTime_selectsTheHistoryOfThatTime() {
+        List<Moment> moments = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            moments.add(sellTwice(10 + i));
+            moments.add(sellTwice(20 + i));
+            backUp();
+            replaceAt(moments.get(i));
+        }
+        service.assertStartsAndShips();
+
+        moments.forEach(each -> assertRestores(each, service.backups));
+    }
+
+    @Test
+    void oneObject_comesFromAnAbandonedHistoryOnlyAlone() {
+        Moment good = sellTwice(2);
+        Moment abandoned = sellTwice(3);
+        backUp();
+        replaceAt(good);
+        sellTwice(3);
+        List<Object> restore = List.of(
+                "restore",
+                service.backups,
+                "Shop",
+                town(3),
+                "--to",
+                service.folder,
+                "--replace",
+                "--at",
+                abandoned.time());
+
+        assertThat(service.reknit(3, restore.toArray())).contains("--alone");
+        service.reknit(0, Stream.concat(restore.stream(), Stream.of("--alone")).toArray());
+
+        service.shops.sales.put(town(3), 1);
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void momentAfterTheNewestBackup_comesFromTheSite_orIsReported() {
+        Moment moment = sellTwice(2);
+
+        assertRestores(moment, service.site);
+        assertRestores(moment, service.backups, "--site", service.site);
+        assertThat(service.reknit(1, "restore", service.backups, "--verify", "--at", moment.time()))
+                .contains("was not reached");
+        assertThat(service.reknit(
+                        1,
+                        "restore",
+                        service.site,
+                        "--verify",
+                        "--at",
+                        service.mark().time()))
+                .contains("was not reached");
+    }
+
+    @Test
+    void dryRun_readsTheJournalOfTheStore_andChangesNothing() throws IOException {
+        Moment moment = sellTwice(2);
+        List<Path> before = files(service.folder, "");
+
+        service.reknit(
+                0, "restore", service.backups, "--to", service.folder, "--replace", "--at", moment.time(), "--dry-run");
+
+        assertThat(files(service.folder, "")).isEqualTo(before);
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void testCopy_isRefreshedFromTheOriginal_notFromItsOwnJournal() {
+        Path test = service.newFolder();
+        service.reknit(0, "restore", service.backups, "--to", test);
+        Moment moment = sellTwice(2);
+        backUp();
+
+        service.reknit(0, "restore", service.backups, "--to", test, "--replace", "--at", moment.time());
+
+        assertThat(ShippedShops.salesIn(test, service.keys)).isEqualTo(moment.sales());
+    }
+
+    @Test
+    void storeWhoseJournalIsDamagedBeforeTheMoment_isNotReplaced() throws IOException {
+        service.serve(Shops::compact);
+        Moment moment = sellTwice(2);
+        damage(files(service.folder, ".log").get(0), 30_000);
+        List<Path> before = files(service.folder, "");
+
+        assertThat(service.reknit(
+                        3, "restore", service.backups, "--to", service.folder, "--replace", "--at", moment.time()))
+                .contains("repair --from");
+
+        assertThat(files(service.folder, "")).isEqualTo(before);
+        service.reknit(0, "restore", service.site, "--to", service.folder, "--replace", "--at", moment.time());
+        service.expect(moment.sales());
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void storeWhoseJournalDoesNotReachBackToTheBackups_isNotReplaced() {
+        service.with("backup.every", "0s").serve(Shops::compact);
+        service.serve(Shops::compact);
+        Moment moment = sellTwice(2);
+
+        assertThat(service.reknit(
+                        3, "restore", service.backups, "--to", service.folder, "--replace", "--at", moment.time()))
+                .contains("Back it up first");
+
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void storeInANewFolder_succeedsItsOriginalAtTheSite() {
+        Map<String, Integer> backedUp = service.mark().sales();
+        sellTwice(2);
+        Path former = service.folder;
+        service.folder = service.newFolder();
+
+        service.reknit(0, "restore", service.backups, "--to", service.folder);
+
+        service.expect(backedUp);
+        service.assertStartsAndShips();
+        assertThat(service.listBackups())
+                .extracting(each -> each.get("source").asText())
+                .containsExactly("" + former, "" + former);
+        assertThat(service.reknit(1, "stranded", former, service.site)).contains("Only here: 2 calls");
+        service.folder = former;
+        assertThatThrownBy(service::load).hasMessageContaining("reknit stranded");
+    }
+
+    @Test
+    void storeWithoutASite_continuesItsBackupsOnlyIfDeclared() {
+        service.with("ship.to", "");
+        service.folder = service.newFolder();
+        service.reknit(0, "restore", service.backups, "--to", service.folder, "--continue");
+        service.load();
+        service.folder = service.newFolder();
+        service.reknit(0, "restore", service.backups, "--to", service.folder);
+        service.load();
+
+        List<String> sources = service.listBackups().stream()
+                .map(each -> each.get("source").asText())
+                .toList();
+        assertThat(sources.get(1)).isEqualTo(sources.get(0)).isNotEqualTo(sources.get(2));
+    }
+
+    @Test
+    void restoredStore_displacesNeitherARunningPrimaryNorALaterRestore() {
+        Path primary = service.folder;
+        Path restored = service.newFolder();
+        service.reknit(0, "restore", service.backups, "--to", restored);
+
+        service.with("ship.heartbeat", "100ms").serve(() -> {
+            service.shops.sell(2);
+            service.folder = restored;
+            assertThatThrownBy(service::load).hasMessageContaining("is running");
+        });
+        service.folder = primary;
+        replaceAt(sellTwice(3));
+        service.assertStartsAndShips();
+
+        service.folder = restored;
+        assertThatThrownBy(service::load).hasMessageContaining("cannot be shipped");
+    }
+
+    @Test
+    void copy_doesNotContinueAtTheSite() {
+        Path copy = service.newFolder();
+        service.reknit(0, "copy", service.folder, copy);
+
+        service.folder = copy;
+        assertThatThrownBy(service::load).hasMessageContaining("cannot be shipped");
+    }
+
+    @Test
+    void formerPrimaryThatIsRestored_shipsAgain() {
+        Moment moment = sellTwice(2);
+        Path first = service.folder;
+        service.folder = service.newFolder();
+        service.reknit(0, "takeover", service.site, "--to", service.folder);
+        sellTwice(3);
+        service.folder = first;
+        assertThatThrownBy(service::load).hasMessageContaining("has taken over");
+        service.notices.clear();
+
+        replaceAt(moment);
+
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void lostHistoryFiles_comeBackFromEachOther_orFromTheSite() throws IOException {
+        replaceAt(sellTwice(2));
+        service.assertStartsAndShips();
+        Path first = service.folder.resolve("journal-history");
+        Path second = service.folder.resolve("journal-history-copy");
+        byte[] history = Files.readAllBytes(first);
+
+        damage(first, 10);
+        service.assertStartsAndShips();
+        assertThat(first).hasBinaryContent(history);
+
+        Files.delete(first);
+        Files.delete(second);
+        service.assertStartsAndShips();
+        assertThat(second).hasBinaryContent(history);
+    }
+
+    @Test
+    void repair_takesNoPackOfAnAbandonedHistory() throws IOException {
+        service.with("ship.to", "").with("backup.every", "0s");
+        service.serve(() -> {
+            service.shops.sellInAll(100);
+            Shops.compact();
+        });
+        backUp();
+        Map<String, Integer> first = service.mark().sales();
+        service.serve(() -> {
+            service.shops.sellInAll(100);
+            service.shops.sellInAll(100);
+            Shops.compact();
+        });
+        backUp();
+        Path abandoned = files(service.folder, ".snapshot").get(0).getFileName();
+        service.folder = service.newFolder();
+        service.reknit(0, "restore", service.backups, "--backup", 2, "--to", service.folder, "--continue");
+        service.expect(first);
+        service.serve(() -> {
+            service.shops.sellInAll(100);
+            Shops.compact();
+            for (int i = 0; i < 3; i++) {
+                service.shops.sell(1, 2);
+                Shops.compact();
+            }
+        });
+        Files.delete(service.folder.resolve(abandoned));
+
+        assertThat(service.reknit(1, "repair", service.folder, "--from", service.backups, "--yes"))
+                .doesNotContain("backup 3", "nothing is lost");
+
+        assertThat(service.shops.sales).containsAllEntriesOf(service.load());
+    }
+
+    @Test
+    void repairAfterATakeover_usesTheBackupOfTheStoppedPrimary() throws IOException {
+        service.serve(Shops::compact);
+        service.reknit(0, "backup", service.folder, "--to", service.backups, "--keep", "1 latest");
+        service.folder = service.newFolder();
+        service.reknit(0, "takeover", service.site, "--to", service.folder);
+        service.with("backup.every", "0s").serve(() -> service.shops.sell(2));
+        Files.delete(files(service.folder, ".snapshot").get(0));
+
+        service.reknit(0, "repair", service.folder, "--from", service.backups, "--yes");
+
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void planThatLosesARecord_namesTheSite() throws IOException {
+        service.serve(() -> {
+            service.shops.sellInAll(30);
+            PackedStore.fillSegment();
+        });
+        damage(files(service.folder, ".log").get(0), 3_001);
+
+        assertThat(service.reknit(1, "verify", service.folder, "--from", service.backups))
+                .contains("Try first: --from " + service.site)
+                .doesNotContain("Without --from");
+        assertThat(service.reknit(0, "repair", service.folder, "--from", service.site, "--yes"))
+                .doesNotContain("Without --from", "Try first");
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void repairWithLosses_leavesTheGoodStateAtTheSiteOverRestarts() throws IOException {
+        service.serve(() -> {
+            service.shops.sellInAll(30);
+            PackedStore.fillSegment();
+        });
+        Moment good = sellTwice(2);
+        damage(files(service.folder, ".log").get(0), 3_001);
+
+        service.reknit(1, "repair", service.folder, "--yes");
+        for (int i = 0; i < 3; i++) {
+            sellTwice(3);
+        }
+
+        assertRestores(good, service.site);
+    }
+
+    @Test
+    void erasure_doesNotShipLocalDamage() throws IOException {
+        service.with("backup.every", "0s").serve(() -> {
+            service.shops.sellInAll(100);
+            Shops.compact();
+            Shops.backUp();
+        });
+        damage(files(service.folder, ".snapshot").get(0), 1_000);
+
+        service.serve(() -> assertThatThrownBy(() -> service.shops.delete(99))
+                .hasMessageContainingAll("Nothing was deleted", "repair --from"));
+
+        service.reknit(0, "takeover", service.site, "--dry-run");
+        service.reknit(0, "repair", service.folder, "--from", service.backups, "--yes");
+        for (Path each : files(service.folder, ".damaged")) {
+            Files.delete(each);
+        }
+        service.notices.clear();
+        service.serve(() -> service.shops.delete(99));
+        service.assertStartsAndShips();
+    }
+}

@@ -1,0 +1,258 @@
+package dev.reknit.cli.command;
+
+import static dev.reknit.cli.PackedStore.files;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.reknit.cli.PackedStore;
+import dev.reknit.cli.Shelf;
+import dev.reknit.cli.ShippedShops;
+import dev.reknit.cli.ShippedShops.Moment;
+import dev.reknit.cli.Shops;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * An operator's year with an encrypted, keyed, shipped store: calls and documented commands in random order. After each
+ * step the service starts and ships, and exit code 0 means that nothing was lost.
+ */
+@Tag("integration")
+@Timeout(900)
+class OperatorYearTest {
+    private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
+    private static final int SHOPS = 40;
+
+    /** How often each group of steps is shuffled and played. */
+    private static final int SEASONS = Integer.getInteger("reknit.seasons", SLOW ? 4 : 2);
+
+    private enum Step {
+        CALLS,
+        MORE_CALLS,
+        SCHEDULED_BACKUP,
+        BACKUP_WITH_PRUNING,
+        COMPACTION,
+        ERASURE,
+        RESTORE_TO_A_RECENT_MOMENT,
+        RESTORE_TO_ANY_MOMENT,
+        RESTORE_AFTER_A_LOST_DISK,
+        TAKEOVER,
+        DAMAGE,
+        KEY_ROTATION
+    }
+
+    private final List<String> played = new ArrayList<>();
+    private final List<Moment> moments = new ArrayList<>();
+    private final Map<Long, Map<String, Integer>> backedUp = new HashMap<>();
+
+    /** The time of each shop's last erasure. */
+    private final Map<String, Instant> erased = new HashMap<>();
+
+    private ShippedShops service;
+    private Random random;
+    private int key = 1;
+
+    static LongStream seeds() {
+        long first = Long.getLong("reknit.seed", new Random().nextInt(1 << 30));
+        return LongStream.range(first, first + Integer.getInteger("reknit.years", SLOW ? 10 : 1));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void everyStep_leavesAServiceThatStartsAndShips(long seed, @TempDir Path root) throws IOException {
+        random = new Random(seed);
+        service = new ShippedShops(root);
+        try {
+            service.serve(() -> service.shops.sellInAll(SHOPS));
+            afterStep();
+            for (int season = 0; season < SEASONS; season++) {
+                List<Step> steps = new ArrayList<>(List.of(Step.values()));
+                Collections.shuffle(steps, random);
+                for (Step each : steps) {
+                    played.add(each.name());
+                    play(each);
+                    afterStep();
+                }
+                assertEveryBackupRestores();
+            }
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError("seed " + seed + ": " + played, e);
+        }
+    }
+
+    private void afterStep() {
+        service.assertStartsAndShips();
+        service.listBackups()
+                .forEach(each -> backedUp.putIfAbsent(each.get("number").asLong(), Map.copyOf(service.shops.sales)));
+    }
+
+    private void play(Step step) throws IOException {
+        switch (step) {
+            case CALLS, MORE_CALLS -> call();
+            case SCHEDULED_BACKUP -> service.serve(Shops::backUp);
+            case BACKUP_WITH_PRUNING ->
+                service.reknit(0, "backup", service.folder, "--to", service.backups, "--keep", "6 latest");
+            case COMPACTION -> service.serve(Shops::compact);
+            case ERASURE -> erase();
+            case RESTORE_TO_A_RECENT_MOMENT -> restoreToARecentMoment();
+            case RESTORE_TO_ANY_MOMENT -> restoreToAnyMoment();
+            case RESTORE_AFTER_A_LOST_DISK -> restoreAfterALostDisk();
+            case TAKEOVER -> {
+                service.folder = service.newFolder();
+                service.reknit(0, "takeover", service.site, "--to", service.folder);
+            }
+            case DAMAGE -> damageAndRepair();
+            case KEY_ROTATION -> rotateKey();
+        }
+    }
+
+    /** Makes calls, and returns a moment between them. */
+    private Moment call() {
+        int first = moments.size();
+        service.serve(() -> {
+            for (int i = 0; i < 3; i++) {
+                service.shops.sell(random.ints(3, 0, SHOPS).toArray());
+                moments.add(service.mark());
+                if (random.nextInt(5) == 0) {
+                    Shops.compact();
+                }
+            }
+        });
+        return moments.get(first + random.nextInt(3));
+    }
+
+    private void erase() {
+        int shop = random.nextInt(SHOPS);
+        service.serve(() -> service.shops.delete(shop));
+        erased.put(PackedStore.town(shop), Instant.now());
+    }
+
+    /** No backup has the moment, so the journal comes from the store or the site. */
+    private void restoreToARecentMoment() {
+        Moment moment = call();
+        Path from = random.nextBoolean() ? service.backups : service.site;
+        service.reknit(0, "restore", from, "--to", service.folder, "--replace", "--at", moment.time());
+        service.expect(moment.sales());
+    }
+
+    private void restoreAfterALostDisk() {
+        Moment moment = call();
+        service.folder = service.newFolder();
+        if (random.nextBoolean()) {
+            service.reknit(0, "restore", service.site, "--to", service.folder, "--at", moment.time());
+        } else {
+            service.reknit(
+                    0,
+                    "restore",
+                    service.backups,
+                    "--site",
+                    service.site,
+                    "--to",
+                    service.folder,
+                    "--at",
+                    moment.time(),
+                    "--continue");
+        }
+        service.expect(moment.sales());
+    }
+
+    /** Retention or an erasure may have removed the moment, which the command has to report. */
+    private void restoreToAnyMoment() {
+        call();
+        Moment moment = moments.get(random.nextInt(moments.size()));
+        Shelf.Said said = service.attempt(
+                "restore",
+                service.backups,
+                "--site",
+                service.site,
+                "--to",
+                service.folder,
+                "--replace",
+                "--at",
+                moment.time());
+        played.add("exit code " + said.code());
+        boolean isErasedSince = erased.values().stream().anyMatch(moment.time()::isBefore);
+        boolean isPruned = service.listBackups().size() < backedUp.size();
+        assertThat(said.code()).as("%s", said).isIn(isErasedSince || isPruned ? List.of(0, 1, 3) : List.of(0));
+        if (said.code() != 3) {
+            Map<String, Integer> found = service.load();
+            Map<String, Integer> expected = new TreeMap<>(moment.sales());
+            expected.keySet()
+                    .removeIf(each -> !found.containsKey(each)
+                            && erased.getOrDefault(each, Instant.MIN).isAfter(moment.time()));
+            service.expect(said.code() == 0 ? expected : found);
+        }
+    }
+
+    private void damageAndRepair() throws IOException {
+        call();
+        List<Path> files = new ArrayList<>(files(service.folder, ".snapshot"));
+        files.addAll(files(service.folder, "journal-history"));
+        List<Path> segments = files(service.folder, ".log");
+        files.addAll(segments.subList(0, segments.size() - 1));
+        if (files.isEmpty()) {
+            return;
+        }
+        Path file = files.get(random.nextInt(files.size()));
+        boolean isDeleted = random.nextBoolean();
+        Path from = random.nextBoolean() ? service.backups : service.site;
+        played.add(file.getFileName() + (isDeleted ? " deleted, " : " damaged, ") + from.getFileName());
+        if (isDeleted) {
+            Files.delete(file);
+        } else {
+            PackedStore.damage(file, random.nextInt((int) Math.min(Files.size(file), 160)));
+        }
+        // The backups lack the latest records, and then the plan has to name the site.
+        Shelf.Said plan = service.attempt("verify", service.folder, "--from", from);
+        from = plan.out().contains("Try first: --from " + service.site) ? service.site : from;
+        service.reknit(0, "repair", service.folder, "--from", from, "--yes");
+        service.reknit(0, "verify", service.folder);
+        for (Path each : files(service.folder, ".damaged")) {
+            Files.delete(each);
+        }
+    }
+
+    /** The procedure of {@code docs/security.md}. */
+    private void rotateKey() throws IOException {
+        String former = "k" + key;
+        String next = "k" + ++key;
+        service.useKeys(former, next);
+        service.reknit(1, "rekey", service.folder);
+        service.reknit(0, "rekey", service.backups);
+        service.with("ship.grace", "0s").load();
+        service.with("ship.grace", "24h").reknit(0, "rekey", service.site);
+        service.useKeys(next);
+        for (Path each : List.of(service.folder, service.backups, service.site)) {
+            service.reknit(0, "verify", each);
+        }
+        assertEveryBackupRestores();
+    }
+
+    private void assertEveryBackupRestores() throws IOException {
+        for (JsonNode each : service.listBackups()) {
+            List<String> ids = new ArrayList<>();
+            each.get("keys").forEach(id -> ids.add(id.asText()));
+            Path keys = service.keyFile(ids.toArray(String[]::new));
+            Path restored = service.newFolder();
+            long number = each.get("number").asLong();
+            Shops.run(0, "restore", service.backups, "--backup", number, "--to", restored, "--key-file", keys);
+            assertThat(ShippedShops.salesIn(restored, keys))
+                    .as("backup %d", number)
+                    .isEqualTo(backedUp.get(number));
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package dev.reknit.runtime.durable.backup;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.BackupSchedule;
+import dev.reknit.runtime.durable.DurableCopyAudit;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.StoreSettings;
+import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.ForwardingFolder;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backs up the segments that a closed store has retained, and deletes them. Its site needs none of them, since that
+ * receives the packs that replace them.
+ */
+public final class RetainedJournal {
+    private RetainedJournal() {}
+
+    public static void prune(Folder store, StoreSettings settings) throws IOException {
+        KeyProvider keys = FolderStoreSettings.of(settings).keys();
+        long needed = BackupSchedule.releaseJournal(store, settings, keys);
+        Set<String> segments = Set.copyOf(StoreLayout.retainedBefore(store, needed));
+        if (!segments.isEmpty() && isWholeWithout(segments, store, keys)) {
+            StoreLayout.pruneRetained(store, needed);
+            Environment.current()
+                    .publish(StoreCode.JOURNAL_PRUNED_FOR_SPACE.at(store, settings.name(), segments.size()));
+        }
+    }
+
+    /** The repair of a damaged store may need its older segments. */
+    private static boolean isWholeWithout(Set<String> segments, Folder store, @Nullable KeyProvider keys)
+            throws IOException {
+        Folder rest = new ForwardingFolder(store) {
+            @Override
+            public List<String> list() throws IOException {
+                return store.list().stream()
+                        .filter(each -> !segments.contains(each) && !StoreLayout.isBounds(each))
+                        .toList();
+            }
+        };
+        return StoreLayout.checkBounds(store).isEmpty()
+                && !Verification.of(rest, keys).isDamaged()
+                && new DurableCopyAudit().missingFiles(rest, keys).isEmpty();
+    }
+}

@@ -1,0 +1,269 @@
+package dev.reknit.runtime.durable.history;
+
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.backup.BackupRepository.Details;
+import dev.reknit.runtime.backup.BackupRepository.StoreState;
+import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.internal.CopyInfo;
+import dev.reknit.runtime.store.internal.History;
+import dev.reknit.runtime.store.internal.JournalCopy;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the files for a moment among the backups of a store and its other copies.
+ *
+ * <p>A time selects the {@link History} that the store had at that time, even if a restore has abandoned it since. A
+ * position selects the newest history that reaches it. A copy of a later history serves up to the position at which it
+ * branches off.
+ */
+public final class ArchiveSearch {
+    private final BackupRepository backups;
+    private final String source;
+    private final Moment moment;
+    private final @Nullable KeyProvider keys;
+    private final List<Details> all;
+
+    /**
+     * A copy with which the files may end: either a backup or another copy.
+     *
+     * @param limit its last position that belongs to the selected history
+     * @param asOf it has all calls of the selected history before this time
+     */
+    private record End(
+            History history,
+            long limit,
+            Instant asOf,
+            @Nullable Backup backup,
+            @Nullable JournalCopy copy) {}
+
+    public ArchiveSearch(BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys) {
+        this.backups = backups;
+        this.source = source;
+        this.moment = moment;
+        this.keys = keys;
+        this.all = Archive.detailsOf(backups, source);
+    }
+
+    /**
+     * Finds the files up to the moment. If no copy reaches a time, they go as far as any copy does.
+     *
+     * @param others further copies of the same store, whose journals may continue the backups
+     * @throws StoreException if the journal up to the moment has a gap
+     */
+    public Archive until(List<JournalCopy> others) throws IOException {
+        if (all.isEmpty()) {
+            throw Archive.nowhere(backups, source, moment, "there is no backup of it");
+        }
+        List<End> ends = ends(select(others.stream().map(JournalCopy::info).toList()), others);
+        List<End> reaching = ends.stream().filter(this::reaches).toList();
+        Archive found = ofBackups(reaching);
+        for (End each : reaching) {
+            found = found == null && each.copy != null ? open(each) : found;
+        }
+        if (found == null && moment.isTime() && reaching.stream().allMatch(each -> each.backup == null)) {
+            for (End each : furthestFirst(ends)) {
+                found = found == null ? open(each) : found;
+            }
+        }
+        if (found == null) {
+            throw Archive.nowhere(
+                    backups, source, moment, "the journal between the preceding backup and that moment is incomplete");
+        }
+        return found;
+    }
+
+    /** Returns the history that the moment belongs to. */
+    private History select(List<CopyInfo> others) {
+        List<CopyInfo> copies =
+                Stream.concat(all.stream().map(Details::info), others.stream()).toList();
+        if (!moment.isTime()) {
+            return Objects.requireNonNullElseGet(
+                    ofNamedBackup(),
+                    () -> copies.stream()
+                            .filter(each -> each.lastRecord() + 1 >= moment.position())
+                            .map(CopyInfo::history)
+                            .max(Comparator.comparing(History::began))
+                            .orElse(History.ORIGINAL));
+        }
+        // A backup shows that its history had begun, even if the clock of the restore was ahead.
+        Map<Long, Instant> firstBackups = new HashMap<>();
+        all.forEach(each -> firstBackups.putIfAbsent(
+                each.info().history().id(), each.backup().begun()));
+        History selected = History.ORIGINAL;
+        Instant latest = Instant.MIN;
+        for (History each : copies.stream()
+                .map(CopyInfo::history)
+                .distinct()
+                .flatMap(history -> history.lineage().stream())
+                .toList()) {
+            Instant began = Collections.min(List.of(each.began(), firstBackups.getOrDefault(each.id(), Instant.MAX)));
+            if (began.isAfter(latest) && !began.isAfter(moment.time())) {
+                selected = each;
+                latest = began;
+            }
+        }
+        return selected;
+    }
+
+    /** Returns the history of the backup whose end the moment is; null if there is no such backup. */
+    private @Nullable History ofNamedBackup() {
+        return all.stream()
+                .filter(each -> Moment.of(each.backup()).equals(moment))
+                .map(each -> each.info().history())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the copies that have records of a history and none of an abandoned one, the backups first. */
+    private List<End> ends(History selected, List<JournalCopy> others) {
+        List<End> ends = new ArrayList<>();
+        for (Details each : all) {
+            Backup backup = each.backup();
+            addEnd(
+                    ends,
+                    selected,
+                    each.info(),
+                    new End(each.info().history(), backup.position(), backup.begun(), backup, null));
+        }
+        for (JournalCopy each : others) {
+            addEnd(
+                    ends,
+                    selected,
+                    each.info(),
+                    new End(each.info().history(), each.info().lastRecord(), each.asOf(), null, each));
+        }
+        return ends;
+    }
+
+    private void addEnd(List<End> ends, History selected, CopyInfo info, End whole) {
+        History.Branch branch = info.history().leaving(selected);
+        if (branch != null) {
+            ends.add(new End(whole.history, branch.position(), branch.asOf(), whole.backup, whole.copy));
+        } else if (info.history().id() == selected.id()) {
+            ends.add(whole);
+        } else if (info.leadsTo(selected)) {
+            // An ancestor says nothing about the calls after the selected history began.
+            Instant asOf = Collections.min(List.of(whole.asOf, selected.began()));
+            ends.add(new End(whole.history, whole.limit, asOf, whole.backup, whole.copy));
+        }
+    }
+
+    private boolean reaches(End end) {
+        return moment.isTime() ? end.asOf.isAfter(moment.time()) : end.limit >= moment.position();
+    }
+
+    /** Returns the files that end with one of the given backups; null if the journal to each has a gap. */
+    private @Nullable Archive ofBackups(List<End> reaching) {
+        Map<Long, List<End>> byHistory = reaching.stream()
+                .filter(each -> each.backup != null)
+                .collect(Collectors.groupingBy(each -> each.history.id(), LinkedHashMap::new, Collectors.toList()));
+        for (List<End> same : byHistory.values()) {
+            Set<Backup> wanted = same.stream().map(End::backup).collect(Collectors.toSet());
+            StoreState state = backups.findStore(source, moment::isBefore, wanted::contains);
+            if (state != null) {
+                long limit = same.stream().mapToLong(End::limit).max().orElseThrow();
+                return Archive.of(state, moment, same.get(0).history, keys).reaching(limit, Instant.MAX);
+            }
+        }
+        return null;
+    }
+
+    /** Returns the newest backup of each history and the copies that were not tried yet, by descending position. */
+    private List<End> furthestFirst(List<End> ends) {
+        Map<Long, End> newest = new LinkedHashMap<>();
+        ends.stream().filter(each -> each.backup != null).forEach(each -> newest.put(each.history.id(), each));
+        return Stream.concat(
+                        newest.values().stream(), ends.stream().filter(each -> each.copy != null && !reaches(each)))
+                .sorted(Comparator.comparingLong(End::limit)
+                        .thenComparing(End::asOf)
+                        .reversed())
+                .toList();
+    }
+
+    /** Returns the files that end with a copy; null if the journal to it has a gap. */
+    private @Nullable Archive open(End end) throws IOException {
+        StoreState state = end.copy == null
+                ? backups.findStore(source, moment::isBefore, Objects.requireNonNull(end.backup)::equals)
+                : continuedBy(end.copy);
+        return state == null
+                ? null
+                : Archive.of(state, moment, end.history, keys)
+                        .reaching(end.limit, reaches(end) ? Instant.MAX : end.asOf);
+    }
+
+    private @Nullable StoreState continuedBy(JournalCopy copy) throws IOException {
+        StoreView view;
+        try {
+            view = StoreView.of(copy.files(), keys);
+        } catch (StoreException damagedSite) {
+            return null;
+        }
+        Archive earlier = leadingTo(view, copy.info().history());
+        return earlier == null ? null : JoinedFolder.join(earlier.state(), copy.files());
+    }
+
+    /**
+     * Finds the backed-up files that a store's own journal continues. Returns null if a part of the journal is in
+     * neither the backups nor the store, or if a restore has abandoned the calls up to the moment.
+     */
+    public @Nullable Archive before(Store store) throws IOException {
+        History own = History.of(Objects.requireNonNull(store.files()));
+        Archive found = isAbandonedBy(own, store.durable()) ? null : leadingTo(store, own);
+        return found == null ? null : found.reaching(Long.MAX_VALUE, Instant.MAX);
+    }
+
+    private boolean isAbandonedBy(History own, long position) {
+        if (!moment.isTime()) {
+            History named = ofNamedBackup();
+            return named != null && own.sharedWith(named) < moment.position() - 1;
+        }
+        History selected = select(List.of(new CopyInfo(own, position, null, true)));
+        History.Branch branch = own.leaving(selected);
+        if (branch == null) {
+            return selected.id() != own.id();
+        }
+        return !branch.asOf().isAfter(moment.time())
+                && all.stream()
+                        .map(Details::info)
+                        .anyMatch(each -> each.history().id() == selected.id() && !each.leadsTo(own));
+    }
+
+    private @Nullable Archive leadingTo(Store store, History history) throws IOException {
+        List<Details> lineage =
+                all.stream().filter(each -> each.info().leadsTo(history)).toList();
+        for (int i = lineage.size() - 1; i >= 0 && lineage.get(i).backup().position() + 1 >= store.first(); i--) {
+            Backup last = lineage.get(i).backup();
+            StoreState state = backups.findStore(source, moment::isBefore, last::equals);
+            if (state == null) {
+                return null;
+            }
+            Archive archive = Archive.of(state, moment, history, keys);
+            if (archive.leadsTo(store, lineage.get(i).info().lastRecord())) {
+                return archive;
+            }
+            archive.close();
+            if (moment.isBefore(last)) {
+                return null;
+            }
+        }
+        return null;
+    }
+}

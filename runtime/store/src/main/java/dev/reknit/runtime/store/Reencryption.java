@@ -1,0 +1,88 @@
+package dev.reknit.runtime.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * The bytes of an encrypted segment or snapshot under the current key. Every intact record keeps its offset, so the
+ * indexes of packs stay valid; all other bytes become 0. Not thread-safe.
+ *
+ * <p>Every record also keeps its nonce. Under the new file key, that nonce meets no other data, so this is as safe as a
+ * new one. A file of the store and its copies in backups therefore get the same bytes, and still share their chunks.
+ */
+final class Reencryption extends InputStream {
+    private final FileHeader header;
+    private final Frames frames;
+    private final FileCipher former;
+    private final FileCipher current;
+    private final long end;
+
+    /** The unread part of the header or of a record. */
+    private ByteBuffer next;
+
+    /** The offset of that part; zeros precede it. */
+    private long nextOffset;
+
+    private long offset;
+
+    Reencryption(DataFile file, FileHeader header, long end, StoreEncryption secrets) {
+        FileHeader changed = secrets.withCurrentKey(header);
+        this.header = header;
+        this.end = end;
+        frames = new Frames(file, end, header.id(), header.kind() == FileHeader.Kind.SEGMENT ? header.number() : 1);
+        former = Objects.requireNonNull(secrets.cipher(header));
+        current = Objects.requireNonNull(secrets.cipher(changed));
+        next = changed.bytes();
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] into, int from, int length) throws IOException {
+        if (offset == end) {
+            return -1;
+        }
+        if (!next.hasRemaining() && offset >= nextOffset) {
+            advance();
+        }
+        int count = (int) Math.min(length, offset < nextOffset ? nextOffset - offset : next.remaining());
+        if (offset < nextOffset) {
+            Arrays.fill(into, from, from + count, (byte) 0);
+        } else {
+            next.get(into, from, count);
+        }
+        offset += count;
+        return count;
+    }
+
+    private void advance() throws IOException {
+        if (!frames.nextIntact(Long.MAX_VALUE)) {
+            nextOffset = end;
+            return;
+        }
+        ByteBuffer stored = frames.stored();
+        int length = stored.remaining() - Frame.HEADER;
+        nextOffset = frames.nextOffset() - Frame.size(length);
+        next = ByteBuffer.allocate(Frame.size(length)).put(stored).clear();
+        int form = Frame.form(next, 0);
+        if ((form & Frame.ENCRYPTED) != 0) {
+            try {
+                ByteBuffer plain = former.decrypt(
+                        Frame.sequence(next, 0), Frame.type(next, 0), form, next.slice(Frame.HEADER, length));
+                next.put(Frame.HEADER + FileCipher.NONCE, plain, 0, plain.remaining());
+            } catch (GeneralSecurityException e) {
+                throw new IOException(header.file() + " cannot be decrypted", e);
+            }
+            current.encryptWithItsNonce(next);
+        }
+        next.clear().limit((int) Math.min(next.capacity(), end - nextOffset));
+    }
+}

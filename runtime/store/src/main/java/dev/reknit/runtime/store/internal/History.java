@@ -1,0 +1,215 @@
+package dev.reknit.runtime.store.internal;
+
+import dev.reknit.runtime.store.Checksummed;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ancestry of a store's journal, like a timeline of PostgreSQL. A restore, a takeover and a copy reuse positions
+ * and file names that another copy of the store may have used for other data. So each of them begins a branch with a
+ * random id. Two copies have the same records up to the position at which their histories part. Immutable.
+ *
+ * <p>A store without branches has the id 0. A copy that was made without Reknit, such as a volume snapshot, keeps the
+ * id of its original; only a comparison of their records can distinguish the two.
+ *
+ * <p>The store's folder has the history in two identical files, so that the loss of one is harmless. Backups and sites
+ * have it in their manifests, where it can be read without the store's keys.
+ *
+ * @param branches oldest first; each is the parent of the next, and their positions do not decrease
+ */
+public record History(List<Branch> branches) {
+    /** The history of a store that was never restored, taken over or copied. */
+    public static final History ORIGINAL = new History(List.of());
+
+    /** Older branches are forgotten, and their copies then count as unrelated. */
+    private static final int MAX_BRANCHES = 1_000;
+
+    /** The operation that began a branch. The ordinal is stored. */
+    public enum Cause {
+        RESTORE,
+        TAKEOVER,
+        /** A repair that has lost data. */
+        REPAIR,
+        COPY
+    }
+
+    /**
+     * One branch.
+     *
+     * @param position the last position that it shares with its parent
+     * @param asOf it has all calls that were acknowledged before this time; the epoch if that is unknown
+     * @param began the time at which it replaced the store's previous history, which need not be its parent
+     */
+    public record Branch(long id, long parent, long position, Instant asOf, Instant began, Cause cause) {}
+
+    public long id() {
+        return branches.isEmpty() ? 0 : last().id;
+    }
+
+    /** Returns the time at which this history became the store's; {@link Instant#MIN} for the original. */
+    public Instant began() {
+        return branches.isEmpty() ? Instant.MIN : last().began;
+    }
+
+    private Branch last() {
+        return branches.get(branches.size() - 1);
+    }
+
+    /** Returns a new history that has the records of this one up to a position. */
+    public History branch(Cause cause, long position, Instant asOf) {
+        List<Branch> kept = new ArrayList<>(branches);
+        long parent = id();
+        while (!kept.isEmpty() && kept.get(kept.size() - 1).position > position) {
+            parent = kept.remove(kept.size() - 1).parent;
+        }
+        kept.add(new Branch(new SplittableRandom().nextLong() | 1, parent, position, asOf, afterBeginning(), cause));
+        return new History(List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BRANCHES), kept.size())));
+    }
+
+    /** Returns this history with the present as its beginning. It must have a branch. */
+    public History beginningNow() {
+        Branch last = last();
+        List<Branch> all = new ArrayList<>(branches.subList(0, branches.size() - 1));
+        all.add(new Branch(last.id, last.parent, last.position, last.asOf, afterBeginning(), last.cause));
+        return new History(List.copyOf(all));
+    }
+
+    /** Returns the present, unless the clock is behind the one that dated this history. */
+    private Instant afterBeginning() {
+        Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
+        return now.isAfter(began()) ? now : began().plusMillis(1);
+    }
+
+    /** Returns the ancestors of this history and the history itself, oldest first. */
+    public List<History> lineage() {
+        List<History> all = new ArrayList<>();
+        for (int i = 0; i <= branches.size(); i++) {
+            all.add(new History(branches.subList(0, i)));
+        }
+        return all;
+    }
+
+    /** Returns the branch with which this history leaves an ancestor; null if the other history is no ancestor. */
+    public @Nullable Branch leaving(History ancestor) {
+        return branches.stream()
+                .filter(each -> each.parent == ancestor.id())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the last position at which two histories have the same record; the maximum if they are equal. */
+    public long sharedWith(History other) {
+        Map<Long, Long> others = other.ends();
+        long shared = 0;
+        for (Map.Entry<Long, Long> each : ends().entrySet()) {
+            shared = Math.max(shared, Math.min(each.getValue(), others.getOrDefault(each.getKey(), 0L)));
+        }
+        return shared;
+    }
+
+    /** Returns, by id, the last position that this history has of itself and of each ancestor. */
+    private Map<Long, Long> ends() {
+        Map<Long, Long> ends = new HashMap<>(Map.of(id(), Long.MAX_VALUE));
+        branches.forEach(each -> ends.put(each.parent, each.position));
+        return ends;
+    }
+
+    /** Returns whether a restore or a takeover has deliberately put this history in the place of another. */
+    public boolean supersedes(History other) {
+        return isPromotedSince(other.id()) && began().isAfter(other.began());
+    }
+
+    /** Returns whether this history comes from a restore or takeover that the history with the given id lacks. */
+    public boolean isPromotedSince(long id) {
+        for (int i = branches.size() - 1; i >= 0 && branches.get(i).id != id; i--) {
+            if (branches.get(i).cause != Cause.REPAIR) {
+                return branches.get(i).cause != Cause.COPY;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the history of the store in a folder; {@link #ORIGINAL} also if it {@linkplain #isUnknown is unknown}. */
+    public static History of(Folder folder) throws IOException {
+        for (String each : StoreLayout.HISTORY) {
+            History found = read(folder, each);
+            if (found != null) {
+                return found;
+            }
+        }
+        return ORIGINAL;
+    }
+
+    /**
+     * Returns whether a store has been restored or copied, but has no record of its history: an earlier release has
+     * written it, or both files are lost.
+     */
+    public static boolean isUnknown(Folder folder) throws IOException {
+        return folder.list().contains(StoreLayout.COPY_ID) && of(folder).equals(ORIGINAL);
+    }
+
+    /** Returns null if the file is missing or damaged. */
+    private static @Nullable History read(Folder folder, String name) throws IOException {
+        byte[] bytes = SmallFiles.read(folder, name);
+        try {
+            return bytes == null ? null : read(Checksummed.read(bytes, name));
+        } catch (IOException damaged) {
+            return null;
+        }
+    }
+
+    /** Durably makes this the history of a store. */
+    public void saveIn(Folder folder) throws IOException {
+        for (String each : StoreLayout.HISTORY) {
+            if (!branches.isEmpty() && !equals(read(folder, each))) {
+                SmallFiles.replace(folder, each, Checksummed.write(this::write));
+            } else if (branches.isEmpty() && folder.list().contains(each)) {
+                folder.delete(each);
+                folder.sync();
+            }
+        }
+    }
+
+    public void write(DataOutputStream out) throws IOException {
+        out.writeInt(branches.size());
+        for (Branch each : branches) {
+            out.writeLong(each.id);
+            out.writeLong(each.parent);
+            out.writeLong(each.position);
+            out.writeLong(each.asOf.toEpochMilli());
+            out.writeLong(each.began.toEpochMilli());
+            out.writeByte(each.cause.ordinal());
+        }
+    }
+
+    public static History read(DataInputStream in) throws IOException {
+        List<Branch> branches = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            branches.add(new Branch(
+                    in.readLong(),
+                    in.readLong(),
+                    in.readLong(),
+                    Instant.ofEpochMilli(in.readLong()),
+                    Instant.ofEpochMilli(in.readLong()),
+                    Cause.values()[in.readByte()]));
+        }
+        return new History(List.copyOf(branches));
+    }
+
+    /** Returns the id as commands print it: empty for the original. */
+    @Override
+    public String toString() {
+        return branches.isEmpty() ? "" : HexFormat.of().toHexDigits(id());
+    }
+}
