@@ -108,9 +108,13 @@
                         <include>dev.reknit.runtime.StatePlacesTest</include>
                         <include>dev.reknit.runtime.TranslatingFutureTest</include>
                         <include>dev.reknit.runtime.backup.BackedUpTest</include>
+                        <include>dev.reknit.runtime.bulkhead.UnfinishedWorkTest</include>
+                        <include>dev.reknit.runtime.combinations.NestedCallsTest</include>
                         <include>dev.reknit.runtime.config.DefaultsTest</include>
                         <include>dev.reknit.runtime.durable</include>
                         <include>dev.reknit.runtime.jmx.Copied</include>
+                        <include>dev.reknit.runtime.redundancy.PoolTestingTest</include>
+                        <include>dev.reknit.runtime.retry.FailureCostTest</include>
                         <include>dev.reknit.runtime.scope</include>
                     </includes>
                     <excludes>

@@ -29,6 +29,8 @@ module dev.reknit.policies {
     exports dev.reknit.runtime.reliability;
     exports dev.reknit.runtime.time;
     exports dev.reknit.runtime.view;
+    exports dev.reknit.runtime.client to
+            dev.reknit.weaver;
     exports dev.reknit.runtime.internal to
             dev.reknit.backup,
             dev.reknit.durable,

@@ -16,16 +16,20 @@ import java.time.temporal.ChronoUnit;
  * Page render(String template) { ... }
  * }</pre>
  *
- * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #maxWait()} and {@link #adaptive()}
+ * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #maxWait()}, {@link #gracePeriod()} and {@link #adaptive()}
  * are additions. Each attempt of a {@link Retry} acquires a permit, and releases it before the backoff. All objects of
  * a class share the permits of a method, unless {@link #scope()} or {@link #name()} says otherwise.
  *
  * <p>An attempt of a method that returns {@link java.util.concurrent.CompletionStage} or
  * {@link java.util.concurrent.CompletableFuture} holds its permit until the stage completes. While no permit is free,
  * it waits in the queue and no thread is blocked; cancelling the returned future removes it. Queued attempts start in
- * order of arrival, on a scheduler thread. An attempt that timed out or was cancelled keeps its permit until its thread
- * has finished or its stage completes. A plain {@code CompletableFuture} without dependents is therefore not cancelled:
- * that would complete it without stopping its work.
+ * order of arrival, on a scheduler thread.
+ *
+ * <p>An attempt that timed out or was cancelled keeps its permit until its thread has finished or its stage completes,
+ * at most for the {@link #gracePeriod()}. A plain {@code CompletableFuture} without dependents is cancelled only then,
+ * because cancellation would complete it without stopping its work.
+ *
+ * <p>A call inside a call that the same bulkhead has admitted belongs to that call, and takes no second permit.
  *
  * <p>On a class or interface, it applies to every instance method that is not private, abstract or synthetic, each with
  * its own permits. A method annotation replaces the class annotation. Subclasses and implementations inherit it for the
@@ -57,6 +61,17 @@ public @interface Bulkhead {
 
     /** The unit of {@link #maxWait()}. */
     ChronoUnit maxWaitUnit() default ChronoUnit.MILLIS;
+
+    /**
+     * How long work that outlives its attempt keeps the permit, in {@link #gracePeriodUnit()}; 0 or more. Such work
+     * remains after a timeout or a cancellation, or is the slower attempt of a hedge. Example: {@code 60_000} for
+     * queries that the database ends after a minute.
+     */
+    @InUnit("gracePeriodUnit")
+    long gracePeriod() default 10_000;
+
+    /** The unit of {@link #gracePeriod()}. */
+    ChronoUnit gracePeriodUnit() default ChronoUnit.MILLIS;
 
     /**
      * Whether the limit adapts to latency. The limit stays at {@link #value()} until latency rises. It then becomes the

@@ -31,6 +31,9 @@ import java.time.temporal.ChronoUnit;
  * failed. A cancelled call is not counted. Nor is an attempt that never reached the callee for a local reason, such as
  * a rejection by a {@link RateLimit} or a {@link Bulkhead}.
  *
+ * <p>A call inside a call that the same breaker has admitted belongs to that call: it takes no second trial, and only
+ * the outer outcome counts.
+ *
  * <p>On a class or interface, it applies to every instance method that is not private, abstract or synthetic, each with
  * its own breaker unless {@link #scope()} specifies otherwise. A method annotation replaces the class annotation.
  * Subclasses and implementations inherit it for the methods that they declare, as do implementations of an annotated

@@ -30,14 +30,24 @@ public interface Classifier {
         return null;
     }
 
+    /**
+     * Returns the status of an exception or a result for logs and messages, such as {@code HTTP 503}. The text must
+     * contain no secret.
+     *
+     * @return null if the outcome has no status
+     */
+    default @Nullable String status(Object outcome) {
+        return null;
+    }
+
     /** Returns whether {@link #classifyResult} needs to see the results of a declared type. Primitives are boxed. */
     default boolean inspects(Class<?> resultType) {
         return true;
     }
 
     /**
-     * Returns whether an exception shows that the attempt never reached the callee for a reason on the caller's side,
-     * such as a deadline that had already passed. Circuit breakers and pools record nothing for it. Causes are tested
+     * Returns whether an exception shows that the attempt failed for a reason on the caller's side,
+     * such as a deadline that had already passed or a message that is too large. Circuit breakers and pools record nothing for it. Causes are tested
      * too.
      */
     default boolean isLocal(Throwable failure) {

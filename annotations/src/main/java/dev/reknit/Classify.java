@@ -50,7 +50,7 @@ public @interface Classify {
     /**
      * Declares that the client does not follow redirects, reconnect or retry by itself. A failure to connect, or status
      * 408 or 429, then proves that no request was executed, so even a call that is not idempotent can be retried.
-     * Without this attribute, such a failure is accepted as proof only if the runtime can read the client's settings.
+     * Without this attribute, a deprecated search for the client's settings decides.
      * Example: {@code connectsOnce = true}.
      */
     boolean connectsOnce() default false;

@@ -20,9 +20,10 @@ import java.lang.annotation.Target;
  *
  * <p>Once such a call has started, the calls around it are not repeated either, unless they are declared idempotent.
  *
- * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not. Under {@code
- * HttpFailures} it is idempotent only if its HTTP method is known to be. The annotation goes in the same places as {@link
- * Classify}.
+ * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not. {@code HttpFailures}
+ * reads the HTTP method from a request among the arguments or in the result, or from the annotation of a client
+ * interface; the build warns of a method that has none of these. The annotation goes in the same places as
+ * {@link Classify}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

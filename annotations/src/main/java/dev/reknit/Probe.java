@@ -57,7 +57,7 @@ public @interface Probe {
 
     /**
      * The threshold of a phi accrual failure detector, which replaces {@link #fall()}; 0 disables it. The detector
-     * learns the intervals between successful probes, and marks an instance as down when the probability of its current
+     * learns the intervals between successful probes, including pauses that end within the timeout, and marks an instance as down when the probability of its current
      * silence falls to 10<sup>-phi</sup>. 8 is usual with short intervals such as 100 ms (Hayashibara et al., <cite>The
      * φ accrual failure detector</cite>, 2004). {@link #fall()} still applies to an instance that has never answered.
      */

@@ -1,8 +1,12 @@
 package dev.reknit.testkit;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.FaultInjection.MemberFaults;
+import dev.reknit.runtime.Guarded;
+import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
+import dev.reknit.runtime.PooledMethod;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,7 +15,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects failures, delays and hangs into attempts of guarded methods, inside all policies and just before the body.
+ * Injects failures, delays and hangs into attempts of guarded methods and pools, inside all policies and just before the body.
  *
  * <pre>{@code
  * @Test
@@ -38,18 +42,22 @@ public final class Chaos {
         this.random = new Random(seed);
     }
 
-    /** Selects all guarded methods. */
+    /** Selects all guarded methods. Pools are selected only by their interface or field. */
     public Faults everywhere() {
-        return new Faults(this, "everywhere", (method, bean) -> true);
-    }
-
-    /** Selects the guarded methods and guards of a class, including calls on its subclasses. */
-    public Faults in(Class<?> type) {
-        return new Faults(this, "in " + type.getSimpleName(), (method, bean) -> type.isAssignableFrom(bean));
+        return new Faults(this, new Place(null, null, null));
     }
 
     /**
-     * Selects the guarded methods or the guard with this name.
+     * Selects the guarded methods and guards of a class, including calls on its subclasses. An interface also selects
+     * the members of its pools.
+     */
+    public Faults in(Class<?> type) {
+        return new Faults(this, new Place(type, null, null));
+    }
+
+    /**
+     * Selects the guarded methods, the guard or the pool field with this name. For an interface, also selects the calls of
+     * that method on the members of its pools.
      *
      * @throws IllegalArgumentException if the name has parentheses
      */
@@ -58,10 +66,7 @@ public final class Chaos {
             throw new IllegalArgumentException("\"" + name + "\" in " + type.getName()
                     + "; allowed: the name of a method without its parameters, or of a guard");
         }
-        return new Faults(
-                this,
-                "in " + type.getSimpleName() + "." + name,
-                (method, bean) -> type.isAssignableFrom(bean) && method.name().equals(name));
+        return new Faults(this, new Place(type, name, null));
     }
 
     /** Returns the number of attempts that faults have hit. */
@@ -83,23 +88,32 @@ public final class Chaos {
         return meant.isEmpty() ? null : new ChaosPolicy(this, meant);
     }
 
-    /** Returns the combined faults for the next attempt, or null if none applies. */
+    /** Returns the faults for the members of a pool, or null if no fault matches the method. */
     @Nullable
-    Strike next(List<Fault> meant) {
+    MemberFaults ofMembers(PooledMethod method, Class<?> type) {
+        List<Fault> meant =
+                faults.stream().filter(each -> each.isForPool(method, type)).toList();
+        return meant.isEmpty()
+                ? null
+                : (member, attempt) -> strike(
+                        meant.stream().filter(each -> each.isForMember(member)).toList(), method, attempt);
+    }
+
+    /** Counts an attempt, and returns its invoker with the faults that apply to it. */
+    Invoker strike(List<Fault> meant, Guarded method, Invoker attempt) {
         Strike strike = null;
         for (Fault each : meant) {
             if (each.strikes(random)) {
                 strike = each.addTo(strike == null ? Strike.NONE : strike);
             }
         }
-        if (strike != null) {
-            struck.incrementAndGet();
+        if (strike == null) {
+            return attempt;
         }
-        return strike;
-    }
-
-    Hanging hanging() {
-        return hanging;
+        struck.incrementAndGet();
+        return method.asynchronous()
+                ? strike.later(attempt, environment)
+                : strike.now(attempt, environment, hanging, method.site());
     }
 
     /** Returns the faults that matched no called method. */

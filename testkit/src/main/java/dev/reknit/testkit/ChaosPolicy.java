@@ -1,14 +1,11 @@
 package dev.reknit.testkit;
 
 import dev.reknit.runtime.Admission;
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Injects faults into the attempts of one method. Every call takes the slow path, so that each attempt passes through
@@ -38,11 +35,7 @@ final class ChaosPolicy implements Policy {
         return new Layer() {
             @Override
             public Invoker within(Invoker attempt) {
-                Strike strike = chaos.next(faults);
-                if (strike == null) {
-                    return attempt;
-                }
-                return run.method().asynchronous() ? later(strike, attempt, run) : now(strike, attempt, run);
+                return chaos.strike(faults, run.method(), attempt);
             }
 
             @Override
@@ -50,49 +43,5 @@ final class ChaosPolicy implements Policy {
                 return PASS;
             }
         };
-    }
-
-    private Invoker now(Strike strike, Invoker attempt, Run run) {
-        return (self, arguments) -> {
-            if (strike.delayNanos() > 0) {
-                run.environment().clock().sleep(strike.delayNanos());
-            }
-            if (strike.hangs()) {
-                chaos.hanging().hang(run.environment().clock(), run.method().site());
-            }
-            if (strike.failure() != null) {
-                throw strike.failure();
-            }
-            return attempt.invoke(self, arguments);
-        };
-    }
-
-    private static Invoker later(Strike strike, Invoker attempt, Run run) {
-        Environment environment = run.environment();
-        return (self, arguments) -> {
-            if (strike.delayNanos() == 0) {
-                return struck(strike, attempt, self, arguments);
-            }
-            StruckStage stage = new StruckStage();
-            stage.wait(environment.scheduler().schedule(strike.delayNanos(), () -> {
-                try (Environment.Binding ignored = environment.bind()) {
-                    stage.follow(struck(strike, attempt, self, arguments));
-                } catch (Throwable failure) {
-                    stage.completeExceptionally(failure);
-                }
-            }));
-            return stage;
-        };
-    }
-
-    private static @Nullable Object struck(
-            Strike strike, Invoker attempt, @Nullable Object self, @Nullable Object[] arguments) throws Throwable {
-        if (strike.hangs()) {
-            return new CompletableFuture<>();
-        }
-        if (strike.failure() != null) {
-            throw strike.failure();
-        }
-        return attempt.invoke(self, arguments);
     }
 }

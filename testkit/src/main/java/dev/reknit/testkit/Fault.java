@@ -1,14 +1,13 @@
 package dev.reknit.testkit;
 
 import dev.reknit.runtime.Guarded;
+import dev.reknit.runtime.PooledMethod;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
 /** One installed fault: its effect, and the attempts that it applies to. Counts the attempts. Thread-safe. */
 final class Fault {
-    private final String place;
-    private final BiPredicate<Guarded, Class<?>> selection;
+    private final Place place;
     private final Faults.Plan plan;
     private final Effect effect;
     private final AtomicInteger attempts = new AtomicInteger();
@@ -19,16 +18,28 @@ final class Fault {
         Strike on(Strike strike);
     }
 
-    Fault(String place, BiPredicate<Guarded, Class<?>> selection, Faults.Plan plan, Effect effect) {
+    Fault(Place place, Faults.Plan plan, Effect effect) {
         this.place = place;
-        this.selection = selection;
         this.plan = plan;
         this.effect = effect;
     }
 
     boolean isFor(Guarded method, Class<?> bean) {
-        boolean meant = selection.test(method, bean);
+        boolean meant = place.hasMethod(method, bean);
         matched |= meant;
+        return meant;
+    }
+
+    boolean isForPool(PooledMethod method, Class<?> type) {
+        return place.hasPool(method, type);
+    }
+
+    /** Returns whether the fault applies to a member that its pool is about to call. */
+    boolean isForMember(String id) {
+        boolean meant = place.hasMember(id);
+        if (meant) {
+            matched = true;
+        }
         return meant;
     }
 
@@ -48,6 +59,6 @@ final class Fault {
 
     @Override
     public String toString() {
-        return place;
+        return place.toString();
     }
 }

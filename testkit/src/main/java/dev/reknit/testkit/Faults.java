@@ -1,9 +1,7 @@
 package dev.reknit.testkit;
 
-import dev.reknit.runtime.Guarded;
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,8 +12,7 @@ import java.util.stream.IntStream;
  */
 public final class Faults {
     private final Chaos chaos;
-    private final String place;
-    private final BiPredicate<Guarded, Class<?>> selection;
+    private final Place place;
     private final Plan plan;
 
     /** Decides whether a fault applies to an attempt. */
@@ -29,15 +26,19 @@ public final class Faults {
         boolean strikes(int number, double chance);
     }
 
-    Faults(Chaos chaos, String place, BiPredicate<Guarded, Class<?>> selection) {
-        this(chaos, place, selection, (number, chance) -> true);
+    Faults(Chaos chaos, Place place) {
+        this(chaos, place, (number, chance) -> true);
     }
 
-    private Faults(Chaos chaos, String place, BiPredicate<Guarded, Class<?>> selection, Plan plan) {
+    private Faults(Chaos chaos, Place place, Plan plan) {
         this.chaos = chaos;
         this.place = place;
-        this.selection = selection;
         this.plan = plan;
+    }
+
+    /** Selects only the attempts on the pool member with an id, as events and {@code Pool} show it. */
+    public Faults member(String id) {
+        return new Faults(chaos, new Place(place.type(), place.name(), id), plan);
     }
 
     /** Selects the given number of initial attempts. */
@@ -86,11 +87,11 @@ public final class Faults {
     }
 
     private Faults when(Plan more) {
-        return new Faults(chaos, place, selection, more);
+        return new Faults(chaos, place, more);
     }
 
     private void put(Fault.Effect effect) {
-        chaos.add(new Fault(place, selection, plan, effect));
+        chaos.add(new Fault(place, plan, effect));
     }
 
     private static void require(boolean allowed, String found, String values) {

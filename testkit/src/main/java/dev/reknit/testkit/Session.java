@@ -1,7 +1,11 @@
 package dev.reknit.testkit;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.FaultInjection;
 import dev.reknit.runtime.Leasing;
+import dev.reknit.runtime.PlanContext;
+import dev.reknit.runtime.Policy;
+import dev.reknit.runtime.PooledMethod;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.States;
 import dev.reknit.runtime.event.StoreCode;
@@ -55,9 +59,17 @@ final class Session {
         environment.add(events);
         chaos = new Chaos(environment, seed);
         breakers = new Breakers(environment);
-        environment.inject(context -> {
-            breakers.planned(context);
-            return chaos.around(context);
+        environment.inject(new FaultInjection() {
+            @Override
+            public @Nullable Policy around(PlanContext context) {
+                breakers.planned(context);
+                return chaos.around(context);
+            }
+
+            @Override
+            public @Nullable MemberFaults ofMembers(PooledMethod method, Class<?> type) {
+                return chaos.ofMembers(method, type);
+            }
         });
         binding = environment.bind();
     }
@@ -66,8 +78,9 @@ final class Session {
         return new Session(time, seed);
     }
 
-    /** Releases hanging attempts, closes the resources, and restores the thread's previous environment. */
+    /** Stops probes, releases hanging attempts, closes the resources, and restores the thread's previous environment. */
     void end() {
+        time.discardBackgroundTasks();
         chaos.end();
         try (binding;
                 Environment.Binding verifying = verification;

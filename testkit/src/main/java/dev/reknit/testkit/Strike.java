@@ -1,5 +1,9 @@
 package dev.reknit.testkit;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.event.Site;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,5 +24,50 @@ record Strike(long delayNanos, boolean hangs, @Nullable Throwable failure) {
 
     Strike failing(Throwable with) {
         return new Strike(delayNanos, hangs, failure == null ? with : failure);
+    }
+
+    /** Returns the invoker of a blocking attempt that suffers this strike. */
+    Invoker now(Invoker attempt, Environment environment, Hanging hanging, Site site) {
+        return (self, arguments) -> {
+            if (delayNanos > 0) {
+                environment.clock().sleep(delayNanos);
+            }
+            if (hangs) {
+                hanging.hang(environment.clock(), site);
+            }
+            if (failure != null) {
+                throw failure;
+            }
+            return attempt.invoke(self, arguments);
+        };
+    }
+
+    /** Returns the invoker of an asynchronous attempt that suffers this strike. */
+    Invoker later(Invoker attempt, Environment environment) {
+        return (self, arguments) -> {
+            if (delayNanos == 0) {
+                return struck(attempt, self, arguments);
+            }
+            StruckStage stage = new StruckStage();
+            stage.wait(environment.scheduler().schedule(delayNanos, () -> {
+                try (Environment.Binding ignored = environment.bind()) {
+                    stage.follow(struck(attempt, self, arguments));
+                } catch (Throwable failure) {
+                    stage.completeExceptionally(failure);
+                }
+            }));
+            return stage;
+        };
+    }
+
+    private @Nullable Object struck(Invoker attempt, @Nullable Object self, @Nullable Object[] arguments)
+            throws Throwable {
+        if (hangs) {
+            return new CompletableFuture<>();
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return attempt.invoke(self, arguments);
     }
 }

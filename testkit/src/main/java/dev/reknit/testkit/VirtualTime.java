@@ -1,5 +1,6 @@
 package dev.reknit.testkit;
 
+import dev.reknit.runtime.internal.BackgroundTask;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Simulation;
@@ -220,6 +221,18 @@ public final class VirtualTime implements Clock, Scheduler {
                     .map(due -> Duration.ofNanos(due - nowNanos))
                     .toList();
         }
+    }
+
+    /** Removes the pending tasks that no call waits for, such as probes. */
+    void discardBackgroundTasks() {
+        List<Task> background;
+        synchronized (lock) {
+            background = tasks.stream()
+                    .filter(each -> each.work() instanceof BackgroundTask)
+                    .toList();
+            tasks.removeIf(each -> each.work() instanceof BackgroundTask);
+        }
+        background.forEach(each -> ((BackgroundTask) each.work()).discard());
     }
 
     /** Returns the number of threads waiting for time to advance. If it is auto-advancing, only runs wait. */

@@ -21,6 +21,7 @@ public final class ColdStartBenchmark {
     private static final String RESILIENCE4J = "resilience4j-(core|retry|circuitbreaker)";
 
     private static final String SUCCEEDS = "first call, succeeds";
+    private static final String CONFIGURED = "first call with a settings file, succeeds";
     private static final String FAILS = "first call, fails once";
     private static final String STORE = "opening a store, and one durable change";
 
@@ -48,6 +49,7 @@ public final class ColdStartBenchmark {
                 Case.of(SUCCEEDS, "Reknit", REKNIT, "Reknit", "0"),
                 Case.of(SUCCEEDS, "Resilience4j", RESILIENCE4J, "Resilience4j", "0"),
                 Case.of(SUCCEEDS, "Failsafe", "/failsafe-", "Failsafe", "0"),
+                Case.of(CONFIGURED, "Reknit", REKNIT, "Reknit", "0"),
                 Case.of(FAILS, "Reknit", REKNIT, "Reknit", "1"),
                 Case.of(FAILS, "Resilience4j", RESILIENCE4J, "Resilience4j", "1"),
                 Case.of(FAILS, "Failsafe", "/failsafe-", "Failsafe", "1"),
@@ -55,9 +57,11 @@ public final class ColdStartBenchmark {
                 Case.of(STORE, "H2", "/h2-", "H2", "0"),
                 Case.of(STORE, "SQLite", "sqlite-jdbc", "SQLite", "0"));
         Path directory = Files.createTempDirectory(Path.of(arguments[1]), "cold-start");
+        Path configured = Files.createDirectory(directory.resolve("configured"));
+        Files.writeString(configured.resolve("reknit.properties"), "Retry/delay = 0\n");
         for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
             for (Case each : cases) {
-                each.nanos().add(run(each, directory));
+                each.nanos().add(run(each, each.use().equals(CONFIGURED) ? configured : directory));
             }
         }
         new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(new File(arguments[0]), cases);

@@ -105,9 +105,7 @@ public final class CallMemory {
     /** Sets the run whose attempts this thread makes from now on, or null for none. Returns the previous run. */
     static @Nullable Run attempting(@Nullable Run run) {
         Run before = ATTEMPTING.get();
-        if (run == null && before != null) {
-            ATTEMPTING.remove();
-        } else if (run != before) {
+        if (run != before) {
             ATTEMPTING.set(run);
         }
         return before;

@@ -3,13 +3,16 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.context.ContextCarrier.Captured;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
 import dev.reknit.runtime.context.Contexts;
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.internal.AttemptStack;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context that a call propagates to other threads: its environment, its deadline, the values of
+ * The context that a call propagates to other threads: its environment, its deadline, the admissions of
+ * the enclosing calls, the values of
  * {@linkplain dev.reknit.runtime.context.ContextCarrier carriers}, and the context class loader. Immutable.
  *
  * @apiNote SPI, for authors of extensions.
@@ -20,6 +23,7 @@ public final class CapturedContext {
     private final @Nullable ListenerFrame listenerFrame = ListenerFrame.current();
     private final AttemptStack.@Nullable Entry attempt = AttemptStack.current();
     private final AttemptMark mark = AttemptMark.current();
+    private final AdmittedAttempt[] admitted = AdmissionStack.capture();
     private final Captured context;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
@@ -60,12 +64,14 @@ public final class CapturedContext {
         if (attempt != null) {
             AttemptStack.push(attempt);
         }
+        long admittedBefore = AdmissionStack.bind(admitted, true);
         try (Environment.Binding inEnvironment = environment == Environment.current() ? () -> {} : environment.bind();
                 Environment.Binding withDeadline = deadline.bind();
                 AttemptMark.Binding marked = mark.bind();
                 Restored inContext = context.restore()) {
             return context == Captured.NOTHING ? task.run() : runWrapped(task);
         } finally {
+            AdmissionStack.unbind(admittedBefore);
             if (attempt != null) {
                 AttemptStack.pop();
             }

@@ -22,22 +22,27 @@ import org.jspecify.annotations.Nullable;
 /** Examines the causes of a failure, and the failures of a pool's members. */
 final class Causes {
     /** Limits the length of a cause chain, since causes may form a cycle. */
-    private static final int MAX_DEPTH = 20;
+    static final int MAX_DEPTH = 20;
 
     private static final Set<String> SQL_STATES_IN_DOUBT = Set.of("08003", "08006", "08007", "08S02", "25S03", "40003");
+
+    private static final Set<String> CONNECT_ONCE =
+            Set.of("java.sql.SQLException", "io.grpc.StatusException", "io.grpc.StatusRuntimeException");
 
     private Causes() {}
 
     /** Returns a failure and its causes, outermost first. An error or an exhausted pool ends the chain. */
     static List<Throwable> of(Throwable failure) {
         List<Throwable> chain = new ArrayList<>(2);
-        for (Throwable each = failure; each != null && chain.size() < MAX_DEPTH; each = each.getCause()) {
+        for (Throwable each = failure; each != null && chain.size() < MAX_DEPTH; each = next(each)) {
             chain.add(each);
-            if (each instanceof Error || isExhaustedPool(each)) {
-                break;
-            }
         }
         return chain;
+    }
+
+    /** Returns the next exception in the chain of {@link #of}; null at its end. */
+    static @Nullable Throwable next(Throwable failure) {
+        return failure instanceof Error || isExhaustedPool(failure) ? null : failure.getCause();
     }
 
     /**
@@ -94,6 +99,19 @@ final class Causes {
                         && "connect timed out".equalsIgnoreCase(failure.getMessage()))
                 || (failure instanceof IOException
                         && failure.getClass().getName().endsWith("ConnectTimeoutException"));
+    }
+
+    /**
+     * Returns whether an exception comes from a client whose contract rules out an unreported earlier request. JDBC
+     * drivers report a reconnection by the SQL state, and gRPC has no redirects.
+     */
+    static boolean connectsOnce(Throwable failure) {
+        for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
+            if (CONNECT_ONCE.contains(type.getName())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether an exception reports an unknown outcome or a lost connection, whatever its causes are. */

@@ -12,7 +12,6 @@ import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.client.HttpMessages;
 import dev.reknit.runtime.client.HttpTypes;
 import dev.reknit.runtime.client.Idempotency;
-import dev.reknit.runtime.client.ReachedCode;
 import dev.reknit.runtime.client.ReadsHttp;
 import dev.reknit.runtime.client.RequestMethods;
 import dev.reknit.runtime.config.SyntheticAnnotation;
@@ -45,15 +44,6 @@ import org.jspecify.annotations.Nullable;
 public final class Classification {
     /** The classification for a method without settings. */
     public static final Classification DEFAULT = new Classification();
-
-    /** A holder class, so that successful calls do not load {@link Verdict}. */
-    private static final class Unreadable {
-        /**
-         * The verdict for an unreadable response. All policies treat such a response as a normal answer, except for
-         * breakers, which cannot know whether the callee has failed.
-         */
-        static final Verdict VERDICT = new Verdict(false, Repeat.NEVER, Duration.ZERO);
-    }
 
     private final Classifier[] classifiers;
     private final @Nullable OutcomePredicate failIf;
@@ -179,14 +169,10 @@ public final class Classification {
         return verdict == null ? Verdict.ANSWER : verdict;
     }
 
-    /**
-     * Returns whether an outcome says nothing about the callee's health: a {@linkplain Classifier#isLocal local}
-     * failure, or an HTTP response that no classifier can read.
-     */
-    @SuppressWarnings("ReferenceEquality") // Unreadable.VERDICT equals ANSWER, so only its identity distinguishes it.
+    /** Returns whether an outcome says nothing about the callee's health: a {@linkplain Classifier#isLocal local} failure. */
     public boolean isNeutral(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure == null) {
-            return readsHttp && verdict(self, result, null) == Unreadable.VERDICT;
+            return false;
         }
         try {
             return classifiers.length > 0
@@ -199,10 +185,35 @@ public final class Classification {
     }
 
     /** Returns whether a result is an answer that every policy counts as a success. */
-    @SuppressWarnings("ReferenceEquality") // Unreadable.VERDICT equals ANSWER, so only its identity distinguishes it.
     boolean isSuccess(@Nullable Object self, @Nullable Object result) {
-        Verdict verdict = verdict(self, result, null);
-        return verdict.isAnswer() && verdict != Unreadable.VERDICT;
+        return verdict(self, result, null).isAnswer();
+    }
+
+    /** Returns the {@linkplain Classifier#status status} of the failure or else the result; empty if it has none. */
+    public String status(@Nullable Object result, @Nullable Throwable failure) {
+        if (classifiers.length == 0 || (failure == null && result == null)) {
+            return "";
+        }
+        try {
+            for (Object outcome : failure == null ? Collections.singletonList(result) : Causes.of(failure)) {
+                Object shown = outcome instanceof ResultRejectedException rejected ? rejected.result() : outcome;
+                for (int i = 0; shown != null && i < classifiers.length; i++) {
+                    String status = classifiers[i].status(shown);
+                    if (status != null) {
+                        return status;
+                    }
+                }
+            }
+        } catch (RuntimeException broken) {
+            report(broken);
+        }
+        return "";
+    }
+
+    /** Returns the phrase with which messages describe a result that is classified as failed. */
+    public String describeFailed(@Nullable Object result) {
+        String status = status(result, null);
+        return "is classified as failed" + (status.isEmpty() ? "" : " (" + status + ")");
     }
 
     /** Returns the longest delay that a classifier may ask for. */
@@ -214,6 +225,9 @@ public final class Classification {
      * Returns whether a classifier asks for a longer delay than {@link #maxRetryAfter}; in a pool, for every member.
      */
     public boolean asksForTooLong(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
+        if (classifiers.length == 0) {
+            return false;
+        }
         if (failure == null) {
             return verdict(self, result, null).delay().compareTo(maxDelay) > 0;
         }
@@ -250,8 +264,8 @@ public final class Classification {
         Verdict verdict = null;
         Duration hint = Duration.ZERO;
         boolean unsent = false;
-        List<Throwable> chain = Causes.of(failure);
-        for (Throwable each : chain) {
+        int depth = 0;
+        for (Throwable each = failure; each != null && depth++ < Causes.MAX_DEPTH; each = Causes.next(each)) {
             verdict = verdict != null ? verdict : ofSingle(self, each);
             hint = hint.isZero() && each instanceof RetryAfter hinted ? hinted.retryAfter() : hint;
             unsent |= Causes.precedesRequest(each);
@@ -264,8 +278,10 @@ public final class Classification {
         if (isInDoubt(self, failure)) {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
         }
-        if (verdict.repeat() == Repeat.ALWAYS || (unsent && chain.stream().noneMatch(Causes::followsRequest))) {
-            return verdict.with(withSuppressed && wasSentEarlier(self, chain) ? Repeat.IF_IDEMPOTENT : Repeat.ALWAYS);
+        if (verdict.repeat() == Repeat.ALWAYS
+                || (unsent && Causes.of(failure).stream().noneMatch(Causes::followsRequest))) {
+            return verdict.with(
+                    withSuppressed && wasSentEarlier(self, Causes.of(failure)) ? Repeat.IF_IDEMPOTENT : Repeat.ALWAYS);
         }
         return verdict;
     }
@@ -318,21 +334,20 @@ public final class Classification {
                 return override(
                         verdict != null ? verdict : thrown ? Verdict.TRANSIENT : Verdict.ANSWER, fails, retries);
             }
-            return verdict == null && !thrown && readsHttp ? ofUnrecognized(outcome.getClass()) : verdict;
+            if (verdict == null && !thrown && readsHttp) {
+                reportIfUnreadable(outcome.getClass());
+            }
+            return verdict;
         } catch (Throwable broken) {
             report(broken);
             return null;
         }
     }
 
-    private @Nullable Verdict ofUnrecognized(Class<?> result) {
-        if (!HttpMessages.isUnreadable(result)) {
-            return null;
-        }
-        if (unreadable.add(result.getName())) {
+    private void reportIfUnreadable(Class<?> result) {
+        if (HttpMessages.isUnreadable(result) && unreadable.add(result.getName())) {
             Environment.current().publish(RuntimeCode.RESULT_NOT_READABLE.with(site, result.getName()));
         }
-        return Unreadable.VERDICT;
     }
 
     private static Verdict override(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
@@ -349,7 +364,7 @@ public final class Classification {
             case NEVER -> false;
             case IF_DECLARED_IDEMPOTENT -> isDeclaredIdempotent();
             case IF_IDEMPOTENT ->
-                idempotency(method, arguments, () -> ReachedCode.UNKNOWN, null) == Idempotency.IDEMPOTENT;
+                idempotency(method, arguments, () -> Idempotency.UNKNOWN, null) == Idempotency.IDEMPOTENT;
             case ALWAYS -> true;
         };
     }
@@ -367,10 +382,11 @@ public final class Classification {
      * Returns what is known about the idempotency of a call. Evidence of idempotency is required only if the method has
      * an HTTP classifier.
      *
+     * @param code searches the code of an undeclared call
      * @param outcome the exception or result of an attempt; null if there is none
      */
     Idempotency idempotency(
-            Method method, @Nullable Object[] arguments, Supplier<ReachedCode> code, @Nullable Object outcome) {
+            Method method, @Nullable Object[] arguments, Supplier<Idempotency> code, @Nullable Object outcome) {
         if (idempotent != null ? !idempotent : !seemsIdempotent(method, arguments)) {
             return Idempotency.NOT_IDEMPOTENT;
         }
@@ -378,9 +394,9 @@ public final class Classification {
             return Idempotency.IDEMPOTENT;
         }
         try {
-            return RequestMethods.ofCall(method, Arrays.asList(arguments))
-                    .or(shownBy(outcome))
-                    .or(code.get().idempotency());
+            Idempotency shown =
+                    RequestMethods.ofCall(method, Arrays.asList(arguments)).or(shownBy(outcome));
+            return shown == Idempotency.NOT_IDEMPOTENT ? shown : shown.or(code.get());
         } catch (RuntimeException broken) {
             report(broken);
             return Idempotency.UNKNOWN;
@@ -410,7 +426,8 @@ public final class Classification {
         List<List<Throwable>> found = new ArrayList<>();
         List<Throwable> chain = Causes.of(failure);
         if (!connectsOnce && !showsNotExecuted(self, failure)) {
-            if (chain.stream().anyMatch(Causes::failsToConnect)) {
+            if (chain.stream().anyMatch(Causes::failsToConnect)
+                    && chain.stream().noneMatch(Causes::connectsOnce)) {
                 found.add(chain);
             }
             Causes.members(chain.get(chain.size() - 1))

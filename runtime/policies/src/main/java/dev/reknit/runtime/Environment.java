@@ -556,6 +556,12 @@ public final class Environment {
         return injection == null ? null : injection.around(context);
     }
 
+    /** Returns the faults that a test injects into a method of a pool; null for none. */
+    FaultInjection.@Nullable MemberFaults faultsFor(PooledMethod method, Class<?> type) {
+        FaultInjection injection = faults;
+        return injection == null ? null : injection.ofMembers(method, type);
+    }
+
     /** Adds a listener. Listeners receive events in the order in which they were added. */
     public synchronized void add(Listener listener) {
         List<Listener> more = new ArrayList<>(listeners);
@@ -656,8 +662,9 @@ public final class Environment {
 
     /** Returns whether any listener wants events of a type. Check it before creating an event. */
     public boolean wants(Class<? extends Event> type) {
-        for (Listener each : listeners()) {
-            if (wants(each, type)) {
+        List<Listener> all = listeners();
+        for (int i = 0; i < all.size(); i++) {
+            if (wants(all.get(i), type)) {
                 return true;
             }
         }
@@ -701,7 +708,9 @@ public final class Environment {
         ListenerFrame current = ListenerFrame.current();
         ListenerFrame cause = current != null || run == null ? current : run.causedBy();
         Occurrence occurrence = null;
-        for (Listener each : listeners()) {
+        List<Listener> all = listeners();
+        for (int i = 0; i < all.size(); i++) {
+            Listener each = all.get(i);
             if (ListenerFrame.contains(cause, each) || !wants(each, event.getClass())) {
                 continue;
             }

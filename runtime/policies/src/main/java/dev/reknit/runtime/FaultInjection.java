@@ -18,4 +18,20 @@ public interface FaultInjection {
     /** Returns the innermost policy for a method; null to leave the method alone. */
     @Nullable
     Policy around(PlanContext context);
+
+    /**
+     * Returns the faults for a method of a pool; null to leave the method alone.
+     *
+     * @param type the interface of the pool
+     */
+    default @Nullable MemberFaults ofMembers(PooledMethod method, Class<?> type) {
+        return null;
+    }
+
+    /** Injects faults into the attempts of a pool. */
+    @FunctionalInterface
+    interface MemberFaults {
+        /** Returns the invoker for one attempt on the member with an id. */
+        Invoker around(String member, Invoker attempt);
+    }
 }

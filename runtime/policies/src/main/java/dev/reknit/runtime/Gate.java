@@ -452,6 +452,7 @@ public final class Gate {
     public static boolean succeededAlready(@Nullable Object stage) {
         return stage == null
                 || (stage instanceof CompletableFuture<?> future
+                        && !Stages.isMinimal(future)
                         && future.isDone()
                         && !future.isCompletedExceptionally());
     }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.Configured;
+import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.config.Overrides;
@@ -117,6 +118,10 @@ public final class GuardedField {
         }
     }
 
+    Class<?> type() {
+        return field.getType();
+    }
+
     Site site() {
         return site;
     }
@@ -135,6 +140,16 @@ public final class GuardedField {
             return found;
         }
         return found == null ? ofMethod.unwritten(type) : ofMethod.apply(found, declared.isOfMethod(type));
+    }
+
+    /**
+     * Returns a probe as configured; null if it is disabled. The keys of the probe's method win over those of the field.
+     */
+    public @Nullable Probe probe(Probe written, Method method) {
+        Probe ofField = overrides.apply(written, false, () -> Declared.explicit(method, Probe.class));
+        Class<?> owner = method.getDeclaringClass().isAssignableFrom(field.getType()) ? field.getType() : site.owner();
+        Overrides ofMethod = overrides(Target.of(method, owner), method);
+        return ofField == null ? null : ofMethod.applyNamed(ofField);
     }
 
     /** Finds predicates in the field's class, and static ones in the interface. */

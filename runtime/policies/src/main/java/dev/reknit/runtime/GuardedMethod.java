@@ -60,6 +60,9 @@ public final class GuardedMethod implements Guarded {
     /** The invoker of the original body. Resolved on first use; a race only repeats the resolution. */
     private volatile @Nullable Invoker body;
 
+    /** Whether the body has lambdas; null until it is needed. A race only repeats the search. */
+    private volatile @Nullable Boolean hasLambdas;
+
     private GuardedMethod(
             MethodHandles.Lookup lookup, Method method, @Nullable DeferredResult<?> deferred, boolean blocking) {
         this.blocking = blocking;
@@ -74,6 +77,20 @@ public final class GuardedMethod implements Guarded {
                     site + " is a suspend function. Put dev.reknit:reknit-kotlin on the class path", null);
         }
         this.readsOnce = ReadOnce.isAnyReadOnce(method.getParameterTypes());
+    }
+
+    /** Returns whether the class declares a lambda within a method of this name. */
+    boolean hasLambdas() {
+        Boolean known = hasLambdas;
+        if (known == null) {
+            known = false;
+            String prefix = "lambda$" + name() + "$";
+            for (Method each : method.getDeclaringClass().getDeclaredMethods()) {
+                known |= each.getName().startsWith(prefix);
+            }
+            hasLambdas = known;
+        }
+        return known;
     }
 
     static int findKey(Method method) {

@@ -1,8 +1,10 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.internal.ContainerTransactions;
 import dev.reknit.runtime.internal.UnguardedFailure;
 import dev.reknit.runtime.metrics.Counter;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -111,6 +113,19 @@ final class LayerChain {
             attempt = layers[i].within(attempt);
         }
         return attempt;
+    }
+
+    /** Returns the admissions that breakers and bulkheads have granted to the running attempt. */
+    AdmittedAttempt[] admissions() {
+        AdmittedAttempt[] all = AdmittedAttempt.NONE;
+        for (Layer each : layers) {
+            AdmittedAttempt admitted = each instanceof AdmittedAttempt.Source source ? source.admitted() : null;
+            if (admitted != null) {
+                all = Arrays.copyOf(all, all.length + 1);
+                all[all.length - 1] = admitted;
+            }
+        }
+        return all;
     }
 
     /**

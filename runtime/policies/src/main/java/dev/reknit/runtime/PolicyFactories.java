@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Probe;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.lang.annotation.Annotation;
@@ -101,6 +102,7 @@ final class PolicyFactories {
     static Policies configurable() {
         List<Class<? extends Annotation>> all = annotations();
         all.addAll(Policies.QUALIFIERS);
+        all.add(Probe.class);
         return Policies.of(all, PolicyFactories::placeOf);
     }
 
@@ -116,6 +118,7 @@ final class PolicyFactories {
         List<String> names = new ArrayList<>(BUILT_IN.keySet());
         names.add(BACKED_UP);
         names.addAll(Declared.QUALIFIERS);
+        names.add("Probe");
         if (ANY_DECLARED) {
             for (PolicyFactory<?> each : extensions()) {
                 names.add(each.annotation().getSimpleName());

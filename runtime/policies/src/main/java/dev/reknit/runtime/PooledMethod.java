@@ -35,6 +35,7 @@ public final class PooledMethod implements Guarded {
     private final @Nullable DeferredResult<?> deferred;
     private final Way way;
     private final FirstAttempts firstAttempts;
+    private final FaultInjection.@Nullable MemberFaults faults;
 
     private final ClassValue<Boolean> nonIdempotent = new ClassValue<>() {
         @Override
@@ -72,6 +73,17 @@ public final class PooledMethod implements Guarded {
         if (classification.effect() != FirstAttempts.Effect.NONE) {
             FastPaths.useMarks();
         }
+        this.faults = environment.faultsFor(this, field.type());
+    }
+
+    /** Returns whether a test injects faults into the attempts of this method. */
+    public boolean hasFaults() {
+        return faults != null;
+    }
+
+    /** Returns the invoker for one attempt on a member, with the faults of a test. */
+    public Invoker withFaults(String member, Invoker attempt) {
+        return faults == null ? attempt : faults.around(member, attempt);
     }
 
     /** Returns the tracker that marks first attempts, which are made without a run. */

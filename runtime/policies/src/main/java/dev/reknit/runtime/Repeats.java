@@ -1,23 +1,16 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Idempotent;
 import dev.reknit.RefusedCallException;
 import dev.reknit.TimeoutException;
 import dev.reknit.Verdict.Repeat;
-import dev.reknit.runtime.client.FirstConnection;
 import dev.reknit.runtime.client.Idempotency;
-import dev.reknit.runtime.client.ReachedCode;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.CallMarks;
 import dev.reknit.runtime.repeat.DoubtfulFailures;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import dev.reknit.runtime.repeat.FirstAttempts.Effect;
-import java.lang.reflect.Method;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +53,7 @@ final class Repeats {
         this.firstAttempts =
                 run.method().isPooled() ? ((PooledMethod) run.method()).firstAttempts() : way.firstAttempts();
         this.encloses = way.plan().encloses() && !run.method().isIntercepted();
-        String name = firstAttempts == null ? nameOf(run.method()) : firstAttempts.name();
+        String name = firstAttempts == null ? way.name() : firstAttempts.name();
         this.marks = entered ? CallMarks.resume(name, encloses) : CallMarks.begin(name);
     }
 
@@ -176,8 +169,7 @@ final class Repeats {
                 && condition != Repeat.ALWAYS
                 && run.method() instanceof GuardedMethod method
                 && mayHaveWorkElsewhere(method, outcome)) {
-            boolean lazy = method.deferred() != null && !(method.deferred() instanceof SuspendFunction);
-            inner = ReachedCode.nonIdempotentElsewhere(method.method(), lazy, Repeats::declared);
+            inner = UndeclaredCall.nonIdempotentElsewhere(method);
         }
         return inner == null || inner.isEmpty()
                 ? null
@@ -200,78 +192,36 @@ final class Repeats {
                 || FailureMatcher.isCausedBy(failure, java.util.concurrent.TimeoutException.class)) {
             return true;
         }
-        for (Method each : method.method().getDeclaringClass().getDeclaredMethods()) {
-            if (each.getName().startsWith("lambda$" + method.name() + "$")) {
-                return true;
-            }
-        }
-        return false;
+        return method.hasLambdas();
     }
 
     private boolean mayFollowRedirect(@Nullable Object outcome, @Nullable Object callee) {
         return classification.mayHideRedirect(outcome)
                 && idempotency(callee, outcome) != Idempotency.IDEMPOTENT
-                && !FirstConnection.followsNoRedirects(
-                        code(callee), callee == null ? run.self() : callee, run.arguments());
+                && !new UndeclaredCall(run, callee).followsNoRedirects();
     }
 
     private boolean provesNotSent(Throwable failure, @Nullable Object callee) {
         List<List<Throwable>> chains = classification.unconfirmedConnections(run.self(), failure);
-        if (chains.isEmpty() || idempotency(callee, failure) == Idempotency.IDEMPOTENT) {
-            return true;
-        }
-        Object target = target(callee);
-        Class<?> owner = run.method().site().owner();
-        return chains.stream()
-                .allMatch(each -> FirstConnection.isProven(
-                        each,
-                        target == null ? List.of(owner) : List.of(owner, target.getClass()),
-                        code(callee),
-                        callee == null ? run.self() : callee,
-                        run.arguments()));
+        return chains.isEmpty()
+                || idempotency(callee, failure) == Idempotency.IDEMPOTENT
+                || new UndeclaredCall(run, callee).provesNotSent(chains);
     }
 
     private Idempotency idempotency(@Nullable Object callee, @Nullable Object outcome) {
         return forbids(callee)
                 ? Idempotency.NOT_IDEMPOTENT
-                : classification.idempotency(run.method().method(), run.arguments(), () -> code(callee), outcome);
+                : classification.idempotency(
+                        run.method().method(),
+                        run.arguments(),
+                        () -> new UndeclaredCall(run, callee).idempotency(),
+                        outcome);
     }
 
     private boolean forbids(@Nullable Object callee) {
         return callee != null
                 && run.method() instanceof PooledMethod pooled
                 && pooled.isNonIdempotentIn(callee.getClass());
-    }
-
-    private ReachedCode code(@Nullable Object callee) {
-        Object target = target(callee);
-        Method method = run.method() instanceof GuardedLambda
-                ? Guard.MAKE
-                : run.method().method();
-        ReachedCode own = target == null
-                ? ReachedCode.of(method, Repeats::declared)
-                : ReachedCode.of(target, method, Repeats::declared);
-        List<@Nullable Object> objects = new ArrayList<>();
-        objects.add(target == null ? run.self() : target);
-        if (!(run.method() instanceof GuardedLambda)) {
-            Collections.addAll(objects, run.arguments());
-        }
-        return own.with(objects, Repeats::declared);
-    }
-
-    /**
-     * Returns the object that contains the code of the call, which is a guard's lambda or a pool member; null if the
-     * code is in the guarded method itself.
-     */
-    private @Nullable Object target(@Nullable Object callee) {
-        return run.method() instanceof GuardedLambda
-                ? Guard.written(Objects.requireNonNull(run.arguments()[GuardedLambda.BODY]))
-                : callee;
-    }
-
-    private static @Nullable Boolean declared(Method method) {
-        Idempotent declared = Declared.of(method).annotation(Idempotent.class);
-        return declared == null ? null : declared.value();
     }
 
     /**

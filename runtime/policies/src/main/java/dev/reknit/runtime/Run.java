@@ -9,6 +9,8 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Event.AttemptBegan;
 import dev.reknit.runtime.event.Event.AttemptEnded;
 import dev.reknit.runtime.input.Inputs;
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.UnfinishedWork;
@@ -77,7 +79,7 @@ public final class Run {
     private final Repeats repeats;
 
     /**
-     * The thread binding of the attempt mark, which tracks nested non-idempotent calls, while the woven method makes an
+     * The thread binding of the attempt mark, which tracks nested non-idempotent calls, and of the admissions, while the woven method makes an
      * attempt on the caller's thread. The binding is closed when the attempt ends.
      */
     private AttemptMark.@Nullable Binding marked;
@@ -534,13 +536,13 @@ public final class Run {
     /** Returns the invoker of the next attempt; null if the woven method is to run its body itself. */
     @Nullable
     Invoker attempt() {
-        Invoker plain = new MarkedAttempt(alternate);
+        MarkedAttempt plain = new MarkedAttempt(alternate);
         Invoker attempt = layers.within(plain);
         if (attempt != plain || alternate != null || (inputs != null && inputs.isReplaced())) {
             return attempt;
         }
         try {
-            marked = repeats.beginAttempt();
+            marked = plain.begin();
             return null;
         } catch (RefusedCallException rival) {
             return (target, given) -> {
@@ -549,10 +551,12 @@ public final class Run {
         }
     }
 
-    /** An invoker that runs each invocation as an attempt with its own mark, on whichever thread calls it. */
+    /** An invoker that runs each invocation as an attempt with its own mark and its admissions, on whichever thread calls it. */
     private final class MarkedAttempt implements Invoker {
         /** The invoker to call; null to call the method's body. */
         private final @Nullable Invoker target;
+
+        private final AdmittedAttempt[] admitted = layers.admissions();
 
         MarkedAttempt(@Nullable Invoker target) {
             this.target = target;
@@ -560,9 +564,25 @@ public final class Run {
 
         @Override
         public @Nullable Object invoke(@Nullable Object receiver, @Nullable Object[] given) throws Throwable {
-            try (AttemptMark.Binding ignored = repeats.beginAttempt()) {
+            try (AttemptMark.Binding ignored = begin()) {
                 return target == null ? body(receiver, given) : target.invoke(receiver, given);
             }
+        }
+
+        /** Begins the attempt on this thread, until the result is closed. */
+        AttemptMark.Binding begin() {
+            AttemptMark.Binding mark = repeats.beginAttempt();
+            if (admitted.length == 0) {
+                return mark;
+            }
+            long before = AdmissionStack.bind(admitted, false);
+            return new AttemptMark.Binding() {
+                @Override
+                public void close() {
+                    AdmissionStack.unbind(before);
+                    mark.close();
+                }
+            };
         }
     }
 
@@ -609,20 +629,22 @@ public final class Run {
      * Returns a copy of a plain future, so that the policies cancel the copy instead of the original. The copy is
      * needed if the future's value must be closed, or a permit must be released when the future completes. Cancelling a
      * plain future that has no dependents does not stop its work, but hides its value and its completion. Cancelling
-     * Feign's future drops the response in the same way.
+     * Feign's future drops the response in the same way, and a minimal stage cannot be cancelled. A future that only a permit waits for is cancelled when the
+     * bulkhead's grace period is over.
      */
     private @Nullable Object keepingLateValue(@Nullable Object result) {
         UnfinishedWork work = unfinishedWork;
         if (result instanceof CompletableFuture<?> future
-                && (future.getClass().getName().startsWith("feign.")
+                && (Stages.isMinimal(future)
+                        || future.getClass().getName().startsWith("feign.")
                         || ((way.hasCloseableValues() || (work != null && !future.isDone()))
                                 && future.getClass() == CompletableFuture.class
                                 && future.getNumberOfDependents() == 0))) {
             var unused = future.thenAccept(this::track);
             if (work != null) {
-                work.add(future);
+                work.add(future, !way.hasCloseableValues() && future.getClass() == CompletableFuture.class);
             }
-            return future.copy();
+            return future.toCompletableFuture().copy();
         }
         return result;
     }
@@ -647,7 +669,7 @@ public final class Run {
     @Nullable
     Object start() throws Throwable {
         try (Environment.Binding ignored = layers.deadline().bind()) {
-            return layers.started(again());
+            return layers.started(makeAttempt());
         }
     }
 
@@ -658,8 +680,14 @@ public final class Run {
      * @hidden Internal; not part of the API.
      */
     public @Nullable Object again() throws Throwable {
+        try (Environment.Binding ignored = layers.deadline().bind()) {
+            return makeAttempt();
+        }
+    }
+
+    private @Nullable Object makeAttempt() throws Throwable {
         Invoker plain = alternate == null ? this::body : alternate;
-        try (AttemptMark.Binding ignored = repeats.beginAttempt()) {
+        try (AttemptMark.Binding ignored = new MarkedAttempt(null).begin()) {
             return staged(layers.within(plain).invoke(self, arguments));
         }
     }

@@ -13,7 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Stages {
+    private static final Class<?> MINIMAL = CompletableFuture.completedStage("").getClass();
+
     private Stages() {}
+
+    /** Returns whether a future supports only the methods of a stage, as those of {@code completedStage} do. */
+    static boolean isMinimal(CompletableFuture<?> future) {
+        return future.getClass() == MINIMAL;
+    }
 
     /**
      * Cancels a stage, which may be null. A stage that cannot be cancelled keeps running, and its outcome is ignored.

@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
@@ -28,6 +30,7 @@ public final class SuspendedCall {
     private final Environment environment = Environment.current();
     private final Deadline deadline = Deadline.current();
     private final AttemptMark mark = AttemptMark.current();
+    private final AdmittedAttempt[] admitted = AdmissionStack.capture();
 
     /** The resources, outermost first, beginning with the resources of the enclosing attempts. */
     private final List<Resource> resources;
@@ -113,7 +116,7 @@ public final class SuspendedCall {
         return invoker.invoke(self, own);
     }
 
-    /** Binds environment, deadline, mark and resources to the current thread. */
+    /** Binds environment, deadline, mark, admissions and resources to the current thread. */
     public Environment.Binding enter() {
         Deque<Environment.Binding> bindings = new ArrayDeque<>(4);
         SuspendedCall before = CURRENT.get();
@@ -125,6 +128,8 @@ public final class SuspendedCall {
         bindings.push(hideDeadline());
         bindings.push(deadline.bind());
         bindings.push(mark.bind()::close);
+        long admittedBefore = AdmissionStack.bind(admitted, true);
+        bindings.push(() -> AdmissionStack.unbind(admittedBefore));
         resources.forEach(each -> bindings.push(each.enter()));
         return () -> close(bindings);
     }

@@ -88,6 +88,9 @@ public final class Way {
     /** The variant that marks first attempts. Created on first use; a race only creates it twice. */
     private volatile @Nullable Way marked;
 
+    /** The name of the method in marks. Created on first use; a race only creates it twice. */
+    private @Nullable String name;
+
     private Way(Class<?> type) {
         this(type, null, Environment.system(), Plan.EMPTY, 0);
     }
@@ -295,6 +298,16 @@ public final class Way {
 
     boolean hasCloseableValues() {
         return closeableValues;
+    }
+
+    /** Returns the name of the method in marks. */
+    String name() {
+        String known = name;
+        if (known == null) {
+            known = Repeats.nameOf(method());
+            name = known;
+        }
+        return known;
     }
 
     Plan plan() {

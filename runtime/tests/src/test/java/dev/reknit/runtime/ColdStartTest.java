@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Classify;
+import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.Journaled;
 import dev.reknit.Retry;
+import dev.reknit.runtime.classify.HttpFailures;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +57,8 @@ class ColdStartTest {
             circuitbreaker.CircuitState$HalfOpen circuitbreaker.CircuitState$Open circuitbreaker.OneAdmission
             circuitbreaker.PackedCounts circuitbreaker.RingWindow circuitbreaker.StateChangePublisher
             circuitbreaker.Ticket circuitbreaker.TimeWindow circuitbreaker.Window config.SettingException
-            input.ReadOnce internal.IncompleteRuntimeException internal.LazyBean metrics.BreakerMeters metrics.Counter
+            input.ReadOnce internal.AdmissionStack
+            internal.IncompleteRuntimeException internal.LazyBean metrics.BreakerMeters metrics.Counter
             metrics.Instrument metrics.InvocationMeters metrics.MeterSet metrics.RetryMeters metrics.RetryMeters$End
             retry.BackoffDelays retry.RetryFactory retry.RetryNumbers retry.RetryPolicy retry.RetrySettings
             time.Daemons time.Daemons$Creation time.Nanos view.Viewed ~Backoff ~BreakerScope ~BreakerState
@@ -60,14 +66,32 @@ class ColdStartTest {
             ~ResultRejectedException ~Retry
             """;
 
+    /** In addition, for a settings file. */
+    private static final String SETTINGS = """
+            ConfiguredFailures ConfiguredFailures$Listed IdlePolicies IdlePolicies$Values backup.BackedUpFactory
+            config.Amount config.Change config.ClassPathFiles config.ClassPathFiles$Copies config.Configuration
+            config.Defaults config.DoubtfulValueException config.Durations config.Inputs config.Key config.Numerals
+            config.Overrides config.Policies config.Policies$Holding config.PropertiesFile config.Reports
+            config.Setting config.Settings config.Source config.Source$Keys config.Source$Variables config.Sources
+            config.SyntheticAnnotation config.SyntheticAnnotation$1 config.SyntheticAnnotation$Attribute config.Target
+            config.Texts config.Texts$Text config.UnreachedDurations config.UnreachedDurations$Values config.Validity
+            config.Values config.Values$Classes config.WorkingFile config.WorkingFile$Stamp event.ConfigurationEvent
+            event.ConfigurationEvent$Doubtful event.EventCode internal.ForeignFailures internal.Providers
+            internal.Providers$Bundled time.Scheduler$Cancellable time.SystemTime$Timer ~BackedUp ~Bulkhead
+            ~BulkheadException ~Classify ~Configured ~Fallback ~Hedge ~Idempotent ~InUnit ~LeaderOnly ~Locked ~Probe
+            ~RateLimit ~RateLimitException ~Redundant ~RetryAfter ~Timeout ~TimeoutException
+            """;
+
     /** In addition, for a failed attempt and its log lines. */
     private static final String RETRY = """
             CallDriver CallDriver$1 CallMemory Causes Deadline Invoker LayerChain LayerChain$Step ListenerFrame Pause
-            Repeats Run Run$MarkedAttempt circuitbreaker.Breaker$LastFailure circuitbreaker.BreakerLayer
+            Repeats Run Run$MarkedAttempt Run$MarkedAttempt$1
+            circuitbreaker.Breaker$LastFailure circuitbreaker.BreakerLayer
             client.HttpTypes event.Event$AtSite event.Event$AttemptFailed event.Event$CallRecovered event.EventCode
             event.Events event.ExtensionEvent event.Fields event.JfrListener event.Kind event.LogBudget
             event.LogFormat event.LogbackLayouts event.OccurrenceListener event.Severity event.Slf4jListener
             event.Slf4jListener$1 event.Slf4jListener$2 event.Slf4jListener$3 event.StructuredLine
+            internal.AdmittedAttempt internal.AdmittedAttempt$Source internal.UnfinishedWork
             internal.ContainerTransactions internal.Host internal.LoggedFailure internal.UnguardedFailure
             repeat.AttemptMark$Binding repeat.CallMarks repeat.DoubtfulFailures repeat.MarkStack repeat.MarkStack$1
             retry.RetryDeadline retry.RetryLayer time.Frame time.Frame$Padded time.FrameTable
@@ -76,6 +100,9 @@ class ColdStartTest {
 
     /** The resource with the top-level classes that opening a store and one commit may load. */
     private static final String STORE_CLASSES = "/store-classes.txt";
+
+    /** The number of classes and lambdas with a settings file, with a margin above the figure in {@code docs/performance.md}. */
+    private static final int MAX_WITH_SETTINGS = 240;
 
     private static final int MAX_STORE_LAMBDAS = 220;
 
@@ -101,6 +128,42 @@ class ColdStartTest {
         }
     }
 
+    @Classify(value = HttpFailures.class, connectsOnce = true)
+    static final class Requests {
+        private int attempts;
+
+        void failOnce(boolean declared) throws IOException {
+            if (declared) {
+                get();
+                post();
+            } else {
+                undeclared();
+            }
+        }
+
+        @Retry(jitter = 0)
+        @Idempotent
+        void get() throws IOException {
+            if (attempts++ % 2 == 0) {
+                throw new IOException("reset");
+            }
+        }
+
+        @Retry(jitter = 0)
+        @Idempotent(false)
+        void post() throws IOException {
+            if (attempts++ % 2 == 0) {
+                throw new ConnectException("refused");
+            }
+        }
+
+        @Retry(jitter = 0)
+        @Fallback(fallbackMethod = "get")
+        void undeclared() throws IOException {
+            throw new IOException("reset");
+        }
+    }
+
     @Checkpointed
     static final class Counters {
         private final Map<String, Long> totals = new HashMap<>();
@@ -121,6 +184,7 @@ class ColdStartTest {
                 FirstCall.failures = 1;
                 new FirstCall().call();
             }
+            case "declared", "undeclared" -> new Requests().failOnce(arguments[0].equals("declared"));
             default -> new Counters().add("visits");
         }
         new End();
@@ -139,6 +203,23 @@ class ColdStartTest {
     @Test
     void firstRetry_loadsOnlyTheListedClasses() throws Exception {
         assertLoads("fails", "retry.RetryLayer", WITHOUT_PLAN + PLAN + RETRY);
+    }
+
+    @Test
+    void firstCallWithASettingsFile_loadsOnlyTheListedClasses() throws Exception {
+        Files.writeString(directory.resolve("reknit.properties"), "Retry/delay = 0\n");
+        Set<String> own = ownClasses(loadedBy("succeeds"));
+
+        assertThat(own).contains("config.Configuration").hasSizeLessThanOrEqualTo(MAX_WITH_SETTINGS);
+        own.removeAll(List.of((WITHOUT_PLAN + PLAN + SETTINGS).split("\\s+")));
+        assertThat(own).as("classes that are not listed").allMatch(each -> each.contains("$$Lambda"));
+    }
+
+    @Test
+    void declaredCalls_doNotLoadTheSearch() throws Exception {
+        assertThat(matching(loadedBy("declared"), "dev.reknit.runtime.search")).isEmpty();
+        assertThat(matching(loadedBy("undeclared"), "dev.reknit.runtime.search"))
+                .isNotEmpty();
     }
 
     private void assertLoads(String use, String expected, String allowed) throws Exception {

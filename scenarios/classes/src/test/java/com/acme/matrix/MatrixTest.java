@@ -10,6 +10,7 @@ import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guards;
 import dev.reknit.scenarios.BeforeLoading;
+import dev.reknit.scenarios.OtherCaller;
 import dev.reknit.scenarios.OwnWeaver;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
@@ -168,9 +169,12 @@ class MatrixTest {
     }
 
     @EachPlace
-    void bulkhead(Place place) {
+    void bulkhead(Place place) throws Exception {
         Cell cell = place.make();
-        assertThatThrownBy(() -> cell.call(() -> cell.call(() -> cell.call(() -> "third"))))
+        OtherCaller other = new OtherCaller();
+        assertThat(cell.call(() -> cell.call(() -> cell.call(() -> "nested")))).isEqualTo("nested");
+        Callable<String> third = () -> other.call(() -> cell.call(() -> "third"));
+        assertThatThrownBy(() -> cell.call(() -> other.call(() -> cell.call(third))))
                 .isInstanceOf(BulkheadException.class);
     }
 

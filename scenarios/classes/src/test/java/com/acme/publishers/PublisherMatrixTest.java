@@ -1,6 +1,7 @@
 package com.acme.publishers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreakerOpenException;
@@ -42,6 +43,23 @@ class PublisherMatrixTest {
     private final Flux<String> silent = Flux.<String>never().doOnCancel(cancelled::incrementAndGet);
     private final List<Object> signals = new ArrayList<>();
     private VirtualTime time;
+
+    @Test
+    void innerPublisher_belongsToTheOuterSubscription(VirtualTime time) {
+        NestedOffers nested = new NestedOffers();
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(nested.outer(failing)::blockLast).isSameAs(busy);
+        }
+        time.advance(Duration.ofSeconds(5));
+        Sinks.Many<String> source = Sinks.many().unicast().onBackpressureBuffer();
+        nested.outer(source.asFlux()).subscribe(signals::add);
+        source.tryEmitNext("tea").orThrow();
+        time.advance(Duration.ofMinutes(1));
+        assertThatThrownBy(nested.inner(TEA)::blockLast).isInstanceOf(BulkheadException.class);
+        source.tryEmitComplete().orThrow();
+        assertThat(signals).containsExactly("tea");
+        assertThat(nested.outer(TEA).blockLast()).isEqualTo("tea");
+    }
 
     enum Kind {
         MONO,

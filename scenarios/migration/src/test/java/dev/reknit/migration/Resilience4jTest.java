@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -88,13 +89,22 @@ class Resilience4jTest {
     @Test
     void bulkheadAndRateLimit() {
         assertThat(alike(example -> {
-                    Callable<String> third = () -> example.call("Inventory.reserve", (Callable<String>) () -> "ok");
-                    Callable<String> second = () -> example.call("Inventory.reserve", third);
+                    Callable<String> third =
+                            onAnotherThread(() -> example.call("Inventory.reserve", (Callable<String>) () -> "ok"));
+                    Callable<String> second = onAnotherThread(() -> example.call("Inventory.reserve", third));
                     List<String> calls = new ArrayList<>(List.of(example.call("Inventory.reserve", second)));
                     calls.addAll(Script.play(example, "Inventory.reserve", List.of(".", "i", ".")));
                     return calls;
                 }))
                 .containsExactly("BulkheadException", "1 ok", "1 IOException", "0 RateLimitException");
+    }
+
+    private static Callable<String> onAnotherThread(Callable<String> call) {
+        return () -> {
+            FutureTask<String> task = new FutureTask<>(call);
+            new Thread(task).start();
+            return task.get();
+        };
     }
 
     @Test

@@ -78,7 +78,7 @@ class ReleasedTest {
                         "breaker Refused Refused CircuitBreakerOpenException ",
                         "rate limit 1 RateLimitException ",
                         "timeout TimeoutException ",
-                        "bulkhead BulkheadException ",
+                        "bulkhead 1 ",
                         "hedge 3 ",
                         "redundant 2 ",
                         "checkpoint Refused []");

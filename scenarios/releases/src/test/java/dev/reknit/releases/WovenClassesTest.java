@@ -25,7 +25,8 @@ class WovenClassesTest {
                             "breaker IllegalStateException CircuitBreakerOpenException",
                             "rate limit admitted RateLimitException",
                             "timeout TimeoutException",
-                            "bulkhead BulkheadException",
+                            // The inner call of the fixture belongs to the outer one.
+                            "bulkhead inner",
                             "hedge true",
                             "redundant up substitute",
                             "probe true",

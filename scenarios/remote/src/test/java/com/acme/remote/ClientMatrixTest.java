@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.acme.remote.CountingServer.Behavior;
 import dev.reknit.Classify;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs each client against servers that count executions, and compares the attempts with the table in {@code
- * docs/http-client.md}. Closing a server checks that no connection has leaked.
+ * docs/http-client.md} and {@code docs/policies/undeclared.md}. Closing a server checks that no connection has leaked.
  */
 @ReknitTest
 @Tag("integration")
@@ -51,7 +52,8 @@ class ClientMatrixTest {
             Behavior.HANGS, 6,
             Behavior.DIES, 7);
 
-    record Cell(Library library, Behavior behavior, boolean post, boolean asynchronous, boolean pooled) {}
+    record Cell(
+            Library library, Behavior behavior, boolean post, boolean asynchronous, boolean pooled, boolean declared) {}
 
     @Classify(HttpFailures.class)
     @Retry(maxRetries = ALL_ATTEMPTS - 1, jitter = 0)
@@ -98,7 +100,51 @@ class ClientMatrixTest {
         }
     }
 
-    /** By default, each client meets each behavior and method in one of the four kinds of call. */
+    @Classify(value = HttpFailures.class, connectsOnce = true)
+    @Retry(maxRetries = ALL_ATTEMPTS - 1, jitter = 0)
+    @Timeout(value = TIMEOUT_MILLIS, mode = TimeoutMode.ABANDON)
+    static class DeclaredMethods {
+        @Idempotent
+        Object get(Client client) throws Exception {
+            return client.get();
+        }
+
+        @Idempotent(false)
+        Object post(Client client) throws Exception {
+            return client.post();
+        }
+
+        @Idempotent
+        @Timeout(TIMEOUT_MILLIS)
+        CompletionStage<?> getLater(Client client) {
+            return client.getLater();
+        }
+
+        @Idempotent(false)
+        @Timeout(TIMEOUT_MILLIS)
+        CompletionStage<?> postLater(Client client) {
+            return client.postLater();
+        }
+    }
+
+    @Classify(value = HttpFailures.class, connectsOnce = true)
+    static class DeclaredPools {
+        final List<Client> members;
+
+        @Redundant(from = "members", timeout = TIMEOUT_MILLIS)
+        @Idempotent
+        Client gets;
+
+        @Redundant(from = "members", timeout = TIMEOUT_MILLIS)
+        @Idempotent(false)
+        Client posts;
+
+        DeclaredPools(Client... members) {
+            this.members = List.of(members);
+        }
+    }
+
+    /** By default, each client meets each behavior and method in one of the four kinds of call, and a third of the behaviors in a declared call too. */
     static List<Cell> cells() {
         List<Cell> cells = new ArrayList<>();
         for (Library library : Library.values()) {
@@ -107,8 +153,12 @@ class ClientMatrixTest {
                     int kinds = library.hasAsynchronousCalls ? 4 : 2;
                     boolean sampled = kind == (library.ordinal() + behavior.ordinal()) % kinds;
                     if (kind < kinds && (sampled || Boolean.getBoolean("reknit.slow"))) {
-                        cells.add(new Cell(library, behavior, false, kind >= 2, kind % 2 == 1));
-                        cells.add(new Cell(library, behavior, true, kind >= 2, kind % 2 == 1));
+                        cells.add(new Cell(library, behavior, false, kind >= 2, kind % 2 == 1, false));
+                        cells.add(new Cell(library, behavior, true, kind >= 2, kind % 2 == 1, false));
+                        if ((library.ordinal() + behavior.ordinal()) % 3 == 0 || Boolean.getBoolean("reknit.slow")) {
+                            cells.add(new Cell(library, behavior, false, kind >= 2, kind % 2 == 1, true));
+                            cells.add(new Cell(library, behavior, true, kind >= 2, kind % 2 == 1, true));
+                        }
                     }
                 }
             }
@@ -154,16 +204,28 @@ class ClientMatrixTest {
     private static Callable<Object> call(Cell cell, CountingServer faulty, CountingServer healthy) {
         Client client = cell.library.clients.apply(faulty.uri);
         if (cell.pooled) {
-            Pools pools = new Pools(client, cell.library.clients.apply(healthy.uri));
-            Client pool = cell.behavior == Behavior.HANGS ? pools.timed : pools.direct;
+            Client pool = pool(cell, client, cell.library.clients.apply(healthy.uri));
             return cell.asynchronous
                     ? () -> await(cell.post ? pool.postLater() : pool.getLater())
                     : cell.post ? pool::post : pool::get;
+        }
+        if (cell.declared) {
+            DeclaredMethods methods = new DeclaredMethods();
+            return cell.asynchronous
+                    ? () -> await(cell.post ? methods.postLater(client) : methods.getLater(client))
+                    : () -> cell.post ? methods.post(client) : methods.get(client);
         }
         Methods methods = new Methods();
         return cell.asynchronous
                 ? () -> await(cell.post ? methods.postLater(client) : methods.getLater(client))
                 : () -> cell.post ? methods.post(client) : methods.get(client);
+    }
+
+    private static Client pool(Cell cell, Client... members) {
+        if (cell.declared) {
+            return cell.post ? new DeclaredPools(members).posts : new DeclaredPools(members).gets;
+        }
+        return cell.behavior == Behavior.HANGS ? new Pools(members).timed : new Pools(members).direct;
     }
 
     private static Object await(CompletionStage<?> stage) throws Exception {
@@ -200,11 +262,19 @@ class ClientMatrixTest {
     }
 
     private static int documented(Cell cell) throws IOException {
-        String row = Files.readAllLines(Path.of("../../docs/http-client.md")).stream()
-                .filter(each -> each.startsWith("| " + cell.library.title + " | 1 / 1 |"))
+        String attempts = cell.declared
+                ? entry("http-client.md", cell.post ? "a POST, or" : "a GET, or", cell)
+                : entry("policies/undeclared.md", cell.library.title + " | 1 / 1 |", cell)
+                        .split("/")[cell.post ? 1 : 0];
+        return Integer.parseInt(attempts.strip());
+    }
+
+    private static String entry(String page, String beginning, Cell cell) throws IOException {
+        String row = Files.readAllLines(Path.of("../../docs", page)).stream()
+                .filter(each -> each.startsWith("| " + beginning))
                 .findFirst()
                 .orElseThrow();
-        return Integer.parseInt(row.split("\\|")[COLUMNS.get(cell.behavior)].split("/")[cell.post ? 1 : 0].strip());
+        return row.split("\\|")[COLUMNS.get(cell.behavior)];
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
 import dev.reknit.Verdict;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.event.Notice;
@@ -307,6 +308,7 @@ class CommonClientsTest {
             return (Response) new Library.Ok(uri).get();
         }
 
+        @CircuitBreaker
         OtherResponse other(boolean fails) throws IOException {
             if (fails) {
                 throw new IOException();
@@ -327,13 +329,24 @@ class CommonClientsTest {
     }
 
     @Test
-    void unreadableResponse_isReportedOnce_andIsNoSuccess(RecordedEvents events) throws Exception {
+    void unreadableResponse_isReportedOnce_andCountsAsASuccess(RecordedEvents events, VirtualTime time)
+            throws Exception {
         Breakers breakers = new Breakers();
-        for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(() -> breakers.other(true)).isInstanceOf(IOException.class);
-            catchThrowable(() -> breakers.other(false));
+        for (int i = 1; i <= 2_000; i++) {
+            boolean fails = i % 100 == 0;
+            assertThat(catchThrowable(() -> breakers.other(fails)) instanceof IOException)
+                    .isEqualTo(fails);
+        }
+        assertThat(events.codes()).containsExactly("RESULT_NOT_READABLE");
+
+        for (int i = 0; i < 20; i++) {
+            catchThrowable(() -> breakers.other(true));
         }
         assertThatThrownBy(() -> breakers.other(false)).isInstanceOf(CircuitBreakerOpenException.class);
+        time.advance(Duration.ofSeconds(5));
+        breakers.other(false);
+        assertThat(Environment.current().view().breakers())
+                .allMatch(each -> each.state().equals("CLOSED"));
         assertThat(events.of(Notice.class)).singleElement().asString().contains("RESULT_NOT_READABLE", "OtherResponse");
     }
 

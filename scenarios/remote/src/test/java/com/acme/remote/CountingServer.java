@@ -45,7 +45,9 @@ final class CountingServer implements AutoCloseable {
         HANGS(200),
         HANGS_ONCE(200),
         /** Reads the request, and then refuses connections. */
-        DIES(0);
+        DIES(0),
+        /** Keeps a connection open after the response, and closes it when it has been idle for a second. */
+        CLOSES_IDLE(200);
 
         final int status;
 
@@ -93,6 +95,7 @@ final class CountingServer implements AutoCloseable {
                 released.join();
             }
             connection.getOutputStream().write(response().getBytes(StandardCharsets.ISO_8859_1));
+            connection.setSoTimeout(behavior == Behavior.CLOSES_IDLE ? 1_000 : 0);
             in.skip(Long.MAX_VALUE);
         } catch (IOException | InterruptedException reset) {
             // The client has closed the connection.
@@ -118,7 +121,8 @@ final class CountingServer implements AutoCloseable {
     }
 
     private String response() {
-        return "HTTP/1.1 " + behavior.status + " Status\r\nConnection: close\r\nContent-Type: text/xml\r\n"
+        return "HTTP/1.1 " + behavior.status + " Status\r\nContent-Type: text/xml\r\n"
+                + (behavior == Behavior.CLOSES_IDLE ? "" : "Connection: close\r\n")
                 + (behavior == Behavior.THROTTLED ? "Retry-After: " + RETRY_AFTER_SECONDS + "\r\n" : "")
                 + "Content-Length: " + BODY.length() + "\r\n\r\n" + BODY;
     }

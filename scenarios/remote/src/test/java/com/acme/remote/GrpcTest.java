@@ -11,6 +11,7 @@ import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.runtime.classify.GrpcFailures;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
@@ -29,6 +30,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -52,10 +54,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ReknitTest
 @Tag("integration")
 class GrpcTest {
-    private static final MethodDescriptor.Marshaller<String> EMPTY = new MethodDescriptor.Marshaller<>() {
+    private static final MethodDescriptor.Marshaller<String> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(String value) {
-            return InputStream.nullInputStream();
+            return new ByteArrayInputStream(new byte[value.length()]);
         }
 
         @Override
@@ -63,7 +65,7 @@ class GrpcTest {
             return "ok";
         }
     };
-    private static final MethodDescriptor<String, String> GET = MethodDescriptor.newBuilder(EMPTY, EMPTY)
+    private static final MethodDescriptor<String, String> GET = MethodDescriptor.newBuilder(BYTES, BYTES)
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName("Stock/Get")
             .build();
@@ -72,6 +74,7 @@ class GrpcTest {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private volatile Status status = Status.OK;
     private volatile String pushback = "0";
+    private volatile int responseBytes;
     private CallOptions options = CallOptions.DEFAULT;
     private Server server;
 
@@ -100,7 +103,7 @@ class GrpcTest {
                 .addMethod(GET, ServerCalls.asyncUnaryCall((request, response) -> {
                     requests.incrementAndGet();
                     if (status.isOk()) {
-                        response.onNext("");
+                        response.onNext(" ".repeat(responseBytes));
                         response.onCompleted();
                     } else {
                         Metadata trailers = new Metadata();
@@ -124,12 +127,17 @@ class GrpcTest {
     }
 
     private Supplier<String> stub(int port) {
+        ManagedChannel channel = channel(port);
+        return () -> ClientCalls.blockingUnaryCall(channel, GET, options, "");
+    }
+
+    private ManagedChannel channel(int port) {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
                 .proxyDetector(address -> null)
                 .usePlaintext()
                 .build();
         channels.add(channel);
-        return () -> ClientCalls.blockingUnaryCall(channel, GET, options, "");
+        return channel;
     }
 
     @ParameterizedTest
@@ -191,6 +199,41 @@ class GrpcTest {
         } finally {
             timer.shutdownNow();
         }
+    }
+
+    @Test
+    void responseAboveTheSizeLimit_isNotRetriedNorCounted(RecordedEvents events) {
+        ManagedChannel channel = channel(server.getPort());
+        responseBytes = 100;
+        Client client = new Client(
+                List.of(() -> ClientCalls.blockingUnaryCall(channel, GET, options.withMaxInboundMessageSize(10), "")));
+        for (int i = 1; i <= 5; i++) {
+            assertThatThrownBy(client::get).hasMessageStartingWith("RESOURCE_EXHAUSTED");
+            assertThat(requests).hasValue(i);
+        }
+        assertThat(events.codes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Decompressed gRPC message exceeds maximum size 10",
+                "message too large 100 > 10",
+                "Response header metadata larger than 8192: 9000",
+                "grpc: received message larger than max (5000 vs. 4096)"
+            })
+    void sizeLimitOfTheServer_isNotRetried(String description) {
+        status = Status.RESOURCE_EXHAUSTED.withDescription(description);
+        assertThatThrownBy(new Client(List.of(stub(server.getPort())))::get).hasMessageEndingWith(description);
+        assertThat(requests).hasValue(1);
+    }
+
+    @Test
+    void events_nameTheStatus(RecordedEvents events) {
+        status = Status.UNAVAILABLE;
+        assertThatThrownBy(new Client(List.of(stub(server.getPort())))::get).isInstanceOf(StatusRuntimeException.class);
+        assertThat(events.only(Event.AttemptFailed.class).status()).isEqualTo("gRPC UNAVAILABLE");
+        assertThat(events.only(Event.GaveUp.class).status()).isEqualTo("gRPC UNAVAILABLE");
     }
 
     @Test

@@ -9,12 +9,14 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import okhttp3.Call;
 import okhttp3.Callback;
+import okhttp3.ConnectionPool;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -25,11 +27,14 @@ import org.apache.hc.client5.http.async.methods.SimpleHttpResponse;
 import org.apache.hc.client5.http.async.methods.SimpleRequestBuilder;
 import org.apache.hc.client5.http.classic.methods.HttpGet;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
 import org.apache.hc.client5.http.impl.async.HttpAsyncClients;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.core5.concurrent.FutureCallback;
+import org.apache.hc.core5.util.TimeValue;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.web.client.RestClient;
@@ -173,6 +178,7 @@ enum Library {
     record Ok(URI uri) implements Client {
         static final OkHttpClient HTTP = new OkHttpClient.Builder()
                 .retryOnConnectionFailure(false)
+                .connectionPool(new ConnectionPool(5, 200, TimeUnit.MILLISECONDS))
                 .followRedirects(false)
                 .build();
 
@@ -318,6 +324,11 @@ enum Library {
 
     record Apache(URI uri) implements Client {
         static final CloseableHttpClient HTTP = HttpClients.custom()
+                .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
+                        .setDefaultConnectionConfig(ConnectionConfig.custom()
+                                .setValidateAfterInactivity(TimeValue.ZERO_MILLISECONDS)
+                                .build())
+                        .build())
                 .disableAutomaticRetries()
                 .disableRedirectHandling()
                 .build();
@@ -375,6 +386,7 @@ enum Library {
     /** Credentials, region, profile and proxy are fixed, so that the SDK asks nobody for them. */
     record Aws(S3Client s3, S3AsyncClient async) implements Client {
         static final SdkHttpClient HTTP = Apache5HttpClient.builder()
+                .connectionMaxIdleTime(Duration.ofMillis(200))
                 .proxyConfiguration(software.amazon.awssdk.http.apache5.ProxyConfiguration.builder()
                         .useEnvironmentVariableValues(false)
                         .useSystemPropertyValues(false)

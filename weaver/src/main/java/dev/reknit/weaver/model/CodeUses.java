@@ -27,6 +27,21 @@ public final class CodeUses {
         public String member() {
             return name + descriptor;
         }
+
+        // Implemented by hand, because linking the generated record methods slows down the start of the agent.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Use that
+                    && isField == that.isField
+                    && owner.equals(that.owner)
+                    && name.equals(that.name)
+                    && descriptor.equals(that.descriptor);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * owner.hashCode() + name.hashCode()) + descriptor.hashCode();
+        }
     }
 
     /** Creates an instance with an empty cache. */
@@ -36,12 +51,25 @@ public final class CodeUses {
 
     /** Returns the members that a method uses; empty if its class does not declare it, or cannot be read. */
     public Set<Use> of(Use method) {
-        return classes.computeIfAbsent(method.owner(), this::uses).getOrDefault(method.member(), Set.of());
+        Map<String, Set<Use>> methods = classes.get(method.owner());
+        if (methods == null) {
+            methods = uses(method.owner());
+            classes.put(method.owner(), methods);
+        }
+        return methods.getOrDefault(method.member(), Set.of());
     }
 
     private Map<String, Set<Use>> uses(String type) {
         Map<String, Set<Use>> methods = new HashMap<>();
-        read(index, type, member -> new Uses(methods.computeIfAbsent(member, any -> new LinkedHashSet<>())));
+        // Not a lambda, because the agent runs this code for every class that has a retry.
+        read(index, type, new Function<>() {
+            @Override
+            public MethodVisitor apply(String member) {
+                Set<Use> uses = new LinkedHashSet<>();
+                methods.put(member, uses);
+                return new Uses(uses);
+            }
+        });
         return methods;
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.Probe;
 import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.Setting;
@@ -18,6 +19,7 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.MethodModel;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -41,9 +43,11 @@ public final class Configured {
 
     private static final String NAMED = "Ldev/reknit/Configured;";
 
-    private static final Policies POLICIES = Policies.of(Stream.of(PolicyAnnotation.values())
-            .filter(each -> each.tier() != PolicyAnnotation.Tier.STATE && each.isConfigurable())
-            .map(PolicyAnnotation::annotation)
+    private static final Policies POLICIES = Policies.of(Stream.concat(
+                    Stream.of(PolicyAnnotation.values())
+                            .filter(each -> each.tier() != PolicyAnnotation.Tier.STATE && each.isConfigurable())
+                            .<Class<? extends Annotation>>map(PolicyAnnotation::annotation),
+                    Stream.of(Probe.class))
             .toList());
 
     private final Map<String, Setting> settings = new LinkedHashMap<>();
@@ -120,6 +124,19 @@ public final class Configured {
             found.addAll(unreached(plan.type(), each, index));
         }
         return found;
+    }
+
+    /** Returns whether a key declares the idempotency of a method or pool, or of its whole class. */
+    boolean declaresIdempotency(ClassModel type, String member) {
+        for (ConfiguredKey each : keys) {
+            if (each.key().policy().equals("Idempotent")
+                    && each.key().attribute().equals("value")
+                    && (each.key().type().isEmpty() || each.key().type().equals(type.binaryName()))
+                    && (each.key().method().isEmpty() || each.key().method().equals(member))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A configured value and its origin. */

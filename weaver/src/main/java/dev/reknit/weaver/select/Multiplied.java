@@ -5,15 +5,10 @@ import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.MethodModel;
-import dev.reknit.weaver.model.MethodModel.Call;
-import dev.reknit.weaver.model.MethodModel.Effect;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +37,7 @@ final class Multiplied {
         for (MethodPlan each : methods) {
             Applied retry = each.applied(PolicyAnnotation.RETRY);
             if (retry != null && attempts(retry) > 1) {
-                retried.put(key(each.method()), each);
+                retried.put(OwnCalls.key(each.method()), each);
             }
         }
     }
@@ -96,7 +91,7 @@ final class Multiplied {
 
     /** Returns the maximum number of nested attempts that one attempt of a method can cause. */
     private long within(MethodPlan method) {
-        String key = key(method.method());
+        String key = OwnCalls.key(method.method());
         Long known = within.putIfAbsent(key, 1L);
         if (known != null) {
             return known;
@@ -125,23 +120,7 @@ final class Multiplied {
 
     /** Returns the nearest retried method on each call path within the class. */
     private List<MethodPlan> next(MethodPlan from) {
-        List<MethodPlan> found = new ArrayList<>();
-        Set<String> seen = new HashSet<>();
-        Deque<MethodModel> ahead = new ArrayDeque<>(List.of(from.method()));
-        for (MethodModel next = ahead.poll(); next != null; next = ahead.poll()) {
-            for (Effect each : next.effects()) {
-                Call call = each.own();
-                if (call != null && seen.add(call.name() + call.descriptor())) {
-                    MethodPlan guarded = retried.get(call.name() + call.descriptor());
-                    if (guarded != null) {
-                        found.add(guarded);
-                    } else {
-                        type.method(call.name(), call.descriptor()).ifPresent(ahead::add);
-                    }
-                }
-            }
-        }
-        return found;
+        return OwnCalls.nearest(type, from.method(), retried);
     }
 
     private static boolean isOne(MethodPlan inner, MethodPlan outer) {
@@ -157,9 +136,5 @@ final class Multiplied {
     private static long attempts(Applied retry) {
         long retries = retry.values().number("maxRetries");
         return retries < 0 ? ENDLESS : retries + 1;
-    }
-
-    private static String key(MethodModel method) {
-        return method.name() + method.descriptor();
     }
 }

@@ -93,8 +93,10 @@ public final class Selection {
             selection.lookAtReplicas();
             selection.lookAtMembers();
             selection.lookAtLambdas();
+            selection.problems.addAll(UndeclaredIdempotency.warnings(selection.plan(), index, configured));
             if (hints) {
                 selection.problems.addAll(Multiplied.warnings(type, selection.methods, index));
+                selection.problems.addAll(SharedPolicies.warnings(type, selection.methods, index));
             }
         }
         selection.problems.addAll(configured.check(selection.plan(), index));

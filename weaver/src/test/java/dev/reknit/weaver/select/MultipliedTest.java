@@ -2,6 +2,10 @@ package dev.reknit.weaver.select;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.BreakerScope;
+import dev.reknit.Bulkhead;
+import dev.reknit.CircuitBreaker;
+import dev.reknit.RateLimit;
 import dev.reknit.Retry;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
@@ -61,6 +65,50 @@ class MultipliedTest {
         public void own() {
             load();
         }
+    }
+
+    static class Shared {
+        @CircuitBreaker(name = "stock")
+        @Bulkhead(scope = BreakerScope.CLASS)
+        @RateLimit
+        public void count() {
+            count("main");
+        }
+
+        @CircuitBreaker(name = "stock")
+        @Bulkhead(scope = BreakerScope.CLASS)
+        @RateLimit
+        public void count(String site) {}
+
+        @CircuitBreaker(name = "other")
+        @Bulkhead
+        public void apart() {
+            count();
+        }
+    }
+
+    @CircuitBreaker(name = "stock")
+    @Bulkhead(name = "stock")
+    @RateLimit(name = "stock")
+    static class SharedByClass {
+        public void place() {
+            load();
+        }
+
+        public void load() {}
+    }
+
+    @Test
+    void methodsThatShareState_areReportedForEachPolicy() throws IOException {
+        assertThat(warnings(Shared.class))
+                .map(each -> each.replaceFirst("(breaker|bulkhead): .*", "$1"))
+                .containsExactly(
+                        "count(): @CircuitBreaker: calls count(String), which shares its breaker",
+                        "count(): @Bulkhead: calls count(String), which shares its bulkhead");
+        assertThat(warnings(SharedByClass.class))
+                .singleElement()
+                .asString()
+                .startsWith("place(): @RateLimit: calls load(), which shares its rate limit");
     }
 
     private static List<String> warnings(Class<?> type) throws IOException {

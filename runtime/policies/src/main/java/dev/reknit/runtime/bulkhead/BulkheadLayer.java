@@ -1,30 +1,46 @@
 package dev.reknit.runtime.bulkhead;
 
 import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.time.Clock;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Acquires and releases a permit for each attempt of one call. */
-final class BulkheadLayer implements Layer {
+/**
+ * Acquires and releases a permit for each attempt of one call. An attempt within an attempt that has a permit of the
+ * same bulkhead acquires none; it is unfinished work of the enclosing attempt instead.
+ */
+final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     private static final long NOTHING = Admission.QUIET;
 
     private final BulkheadPolicy policy;
     private final Permits permits;
     private final Run run;
 
-    /** Runs after each permit is released. */
+    /** The deadline of the enclosing calls. The deadlines of this call are not bound while a layer is created. */
+    private final Deadline enclosingDeadline;
+
+    /** Runs after each permit is released, and after each nested attempt. */
     private final Runnable released;
 
     /** The ticket of the attempt's permit; {@link #NOTHING} if it has none. */
-    private long ticket;
+    private long ticket = NOTHING;
 
     /** The attempt's entry in the queue, which also holds the permit once it is granted; null if it was not queued. */
     private @Nullable QueuedCall queued;
+
+    /** Tells the enclosing attempt that the work of this attempt has ended; null unless this attempt is nested. */
+    private @Nullable CompletableFuture<@Nullable Void> nested;
+
+    /** The release of the attempt's permit after an enclosing deadline; null if none is scheduled. */
+    private @Nullable OverduePermit overdue;
 
     /** When the attempt got its permit. */
     private long sinceNanos;
@@ -32,35 +48,75 @@ final class BulkheadLayer implements Layer {
     /** When the attempt began to wait for a permit. */
     private long waitsSinceNanos;
 
-    /** The work of the attempt that has the permit. */
-    private UnfinishedWork work = new UnfinishedWork();
+    /** The attempt that has the permit, waits for it, or is nested; null between attempts. */
+    private @Nullable AdmittedAttempt attempt;
 
     BulkheadLayer(BulkheadPolicy policy, Permits permits, Run run, long ticket, Runnable released) {
         this.released = released;
         this.permits = permits;
         this.policy = policy;
         this.run = run;
-        this.ticket = ticket == Admission.NOT_ENTERED || ticket == Admission.LEFT ? NOTHING : ticket;
-        if (this.ticket != NOTHING) {
-            run.unfinishedWork(work);
+        this.enclosingDeadline = run.method().asynchronous() ? Deadline.current() : Deadline.NONE;
+        if (ticket == Admission.QUIET) {
+            boolean unused = joinEnclosing();
+        } else if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT) {
+            this.ticket = ticket;
+            begin(AdmissionStack.take(permits.id));
             accepted(0);
         }
     }
 
+    private void begin(AdmittedAttempt next) {
+        attempt = next;
+        run.unfinishedWork(next.work());
+    }
+
+    /** Makes the attempt a part of the enclosing attempt that has a permit; returns false if there is none. */
+    private boolean joinEnclosing() {
+        AdmittedAttempt enclosing = policy.enclosing(permits);
+        if (enclosing != null) {
+            nested = new CompletableFuture<>();
+            enclosing.work().add(nested);
+            begin(new AdmittedAttempt(permits.id));
+            accepted(0);
+        }
+        return enclosing != null;
+    }
+
     @Override
     public @Nullable CompletionStage<?> before() {
-        UnfinishedWork.endCollected();
-        work = new UnfinishedWork();
-        run.unfinishedWork(work);
+        if (joinEnclosing()) {
+            return null;
+        }
         waitsSinceNanos = now();
         int cell = permits.take();
         if (cell == StripedPermits.NONE && policy.queues()) {
             queued = policy.queue(permits);
-            return queued;
+        } else {
+            ticket = permits.ticket(cell == StripedPermits.NONE ? policy.park(permits) : cell);
+            accepted(now() - waitsSinceNanos);
         }
-        ticket = permits.ticket(cell == StripedPermits.NONE ? policy.park(permits) : cell);
-        accepted(now() - waitsSinceNanos);
-        return null;
+        begin(new AdmittedAttempt(permits.id));
+        return queued;
+    }
+
+    @Override
+    public @Nullable AdmittedAttempt admitted() {
+        return attempt;
+    }
+
+    @Override
+    public CompletionStage<?> started(CompletionStage<?> stage) {
+        long left = nested == null ? enclosingDeadline.leftNanos() : Long.MAX_VALUE;
+        if (left < Long.MAX_VALUE - policy.graceNanos() && settleTicket() != NOTHING) {
+            Release release = release(ticket, true);
+            overdue = OverduePermit.after(
+                    left + policy.graceNanos(), run.environment().scheduler(), () -> {
+                        permits.linger(1);
+                        release.run();
+                    });
+        }
+        return stage;
     }
 
     @Override
@@ -71,22 +127,32 @@ final class BulkheadLayer implements Layer {
 
     /** Releases the permit of the attempt as soon as its work has ended; returns false if the attempt has no permit. */
     boolean release() {
-        long held = handOver();
-        if (held != NOTHING) {
-            releasing(held, run.failure() != null).run();
+        AdmittedAttempt ended = attempt;
+        Runnable release = handOver(run.failure() != null);
+        if (ended == null || release == null) {
+            return false;
         }
-        return held != NOTHING;
-    }
-
-    @Override
-    public boolean holdsPermit() {
+        CompletableFuture<?> rest = run.rest(run.value());
+        if (rest == null) {
+            whenEnded(ended.work(), release);
+        } else {
+            // The caller is still receiving a stream, so the grace period has not begun.
+            var unused = rest.whenComplete((ignored, also) -> whenEnded(ended.work(), release));
+        }
         return true;
     }
 
     @Override
     public @Nullable Runnable abandoned() {
-        long held = handOver();
-        return held == NOTHING ? null : releasing(held, false);
+        AdmittedAttempt ended = attempt;
+        Runnable release = handOver(false);
+        if (ended == null || release == null) {
+            return null;
+        }
+        CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
+        ended.work().add(finished);
+        whenEnded(ended.work(), release);
+        return () -> finished.complete(null);
     }
 
     private void accepted(long waitedNanos) {
@@ -94,24 +160,47 @@ final class BulkheadLayer implements Layer {
         policy.meters().accepted(waitedNanos, run.timedFor());
     }
 
-    /** Returns the action that releases a permit as soon as the work that holds the permit has ended. */
-    private Runnable releasing(long held, boolean failed) {
-        UnfinishedWork unfinished = work;
-        // Use a record, because a lambda would keep the run, and through the run the stage, from being
-        // garbage-collected.
-        Release release = new Release(
-                permits,
-                held,
-                failed,
-                policy.meters(),
-                run.environment().clock(),
-                sinceNanos,
-                run.timedFor(),
-                released);
-        return () -> {
+    private void whenEnded(UnfinishedWork work, Runnable release) {
+        if (release instanceof Release) {
             permits.linger(1);
-            unfinished.whenEnded(release);
-        };
+        }
+        work.whenEnded(release, run.environment().scheduler(), policy.graceNanos());
+    }
+
+    /** Ends the attempt, and returns the action that releases its permit; null if it has none. */
+    private @Nullable Runnable handOver(boolean failed) {
+        long held = settleTicket();
+        boolean wasOverdue = overdue != null && !overdue.cancel();
+        CompletableFuture<@Nullable Void> within = nested;
+        ticket = NOTHING;
+        overdue = null;
+        nested = null;
+        attempt = null;
+        run.unfinishedWork(null);
+        if (within != null) {
+            return () -> {
+                within.complete(null);
+                released.run();
+            };
+        }
+        if (wasOverdue) {
+            return () -> {};
+        }
+        return held == NOTHING ? null : release(held, failed);
+    }
+
+    /** Returns the ticket of the attempt, and ends its wait in the queue. */
+    private long settleTicket() {
+        if (queued != null) {
+            ticket = granted(queued);
+            queued = null;
+        }
+        return ticket;
+    }
+
+    private Release release(long held, boolean failed) {
+        Clock clock = run.environment().clock();
+        return new Release(permits, held, failed, policy.meters(), clock, sinceNanos, run.timedFor(), released);
     }
 
     private record Release(
@@ -135,14 +224,6 @@ final class BulkheadLayer implements Layer {
 
     private long now() {
         return run.environment().clock().nanoTime();
-    }
-
-    private long handOver() {
-        long held = queued == null ? ticket : granted(queued);
-        ticket = NOTHING;
-        queued = null;
-        run.unfinishedWork(null);
-        return held;
     }
 
     /**

@@ -9,11 +9,12 @@ import java.util.List;
  * The numeric attributes of a {@link Bulkhead}, and their allowed ranges. The runtime fills this record from the
  * annotation, and the weaver fills it from the class file, so both apply the same rules.
  */
-public record BulkheadNumbers(int value, int waitingTaskQueue, long maxWait) {
+public record BulkheadNumbers(int value, int waitingTaskQueue, long maxWait, long gracePeriod) {
     private static final int MAX_PERMITS = 1_000_000;
 
     static BulkheadNumbers of(Bulkhead bulkhead) {
-        return new BulkheadNumbers(bulkhead.value(), bulkhead.waitingTaskQueue(), bulkhead.maxWait());
+        return new BulkheadNumbers(
+                bulkhead.value(), bulkhead.waitingTaskQueue(), bulkhead.maxWait(), bulkhead.gracePeriod());
     }
 
     /** Returns a violation for each number that is out of range; empty if all are allowed. */
@@ -28,6 +29,9 @@ public record BulkheadNumbers(int value, int waitingTaskQueue, long maxWait) {
         }
         if (maxWait < 0) {
             found.add(new Violation("maxWait", Long.toString(maxWait), "0 or more"));
+        }
+        if (gracePeriod < 0) {
+            found.add(new Violation("gracePeriod", Long.toString(gracePeriod), "0 or more"));
         }
         return found;
     }

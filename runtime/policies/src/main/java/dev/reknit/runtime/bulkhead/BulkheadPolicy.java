@@ -13,7 +13,8 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.CallRejected;
-import dev.reknit.runtime.internal.UnfinishedWork;
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.scope.CallScope;
@@ -27,6 +28,11 @@ final class BulkheadPolicy implements Policy {
     private final Guarded method;
     private final Environment environment;
     private final long maxWaitNanos;
+    private final long graceNanos;
+
+    /** Whether a call may belong to an enclosing attempt. MicroProfile specifies a permit for every call. */
+    private final boolean nests;
+
     private final CallScope scope;
     private final BulkheadState state;
     private final Admission admission;
@@ -39,6 +45,9 @@ final class BulkheadPolicy implements Policy {
         method = context.method();
         environment = context.environment();
         maxWaitNanos = Nanos.of(bulkhead.maxWait(), bulkhead.maxWaitUnit());
+        nests = !method.isIntercepted();
+        // MicroProfile specifies that an execution keeps its permit until it ends.
+        graceNanos = nests ? Nanos.of(bulkhead.gracePeriod(), bulkhead.gracePeriodUnit()) : Long.MAX_VALUE;
         scope = new CallScope(name(), bulkhead.scope(), bulkhead.name(), context);
         if (scope.isKeyed()) {
             KeyedPermits keys =
@@ -75,27 +84,53 @@ final class BulkheadPolicy implements Policy {
 
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
+            long[] stack = AdmissionStack.ofThread();
+            if (policy.isNested(stack, permits)) {
+                return QUIET;
+            }
             int cell = permits.takeQuickly();
-            return cell == StripedPermits.NONE ? policy.enterSlowly(permits) : permits.ticket(cell);
+            if (cell == StripedPermits.NONE) {
+                return policy.enterSlowly(permits);
+            }
+            long ticket = permits.ticket(cell);
+            AdmissionStack.push(stack, permits.id);
+            return ticket;
         }
 
         @Override
         public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
+            if (!AdmissionStack.pop(permits.id)) {
+                return false;
+            }
             permits.release(ticket, false);
             return true;
         }
     }
 
     private long enterSlowly(Permits permits) {
-        UnfinishedWork.endCollected();
         int cell = permits.take();
-        if (cell != StripedPermits.NONE) {
-            return permits.ticket(cell);
-        }
-        if (queues()) {
+        if (cell == StripedPermits.NONE && queues()) {
             throw Detour.TAKEN;
         }
-        return permits.ticket(park(permits));
+        long ticket = permits.ticket(cell == StripedPermits.NONE ? park(permits) : cell);
+        AdmissionStack.push(AdmissionStack.ofThread(), permits.id);
+        return ticket;
+    }
+
+    /** Returns whether the thread is within an attempt that has one of the permits. */
+    boolean isNested(long[] stack, Permits permits) {
+        return AdmissionStack.contains(stack, permits.id) && nests;
+    }
+
+    /** Returns the enclosing attempt that has one of the permits; null if there is none. */
+    @Nullable
+    AdmittedAttempt enclosing(Permits permits) {
+        return nests ? AdmissionStack.enclosing(permits.id) : null;
+    }
+
+    /** Returns how long work that outlives its attempt keeps the permit. */
+    long graceNanos() {
+        return graceNanos;
     }
 
     /**

@@ -4,6 +4,8 @@ import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Detour;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.scope.Keys;
 import java.util.concurrent.CompletionStage;
@@ -28,9 +30,17 @@ final class KeyedBulkhead implements Admission {
         // compartment instead.
         if (Keys.isImmutable(id)) {
             KeyedPermits.Compartment compartment = keys.pin(id);
-            int cell = compartment.permits().take();
+            Permits permits = compartment.permits();
+            long[] stack = AdmissionStack.ofThread();
+            if (policy.isNested(stack, permits)) {
+                compartment.unpin();
+                return QUIET;
+            }
+            int cell = permits.take();
             if (cell != StripedPermits.NONE) {
-                return compartment.permits().ticket(cell);
+                long ticket = permits.ticket(cell);
+                AdmissionStack.push(stack, permits.id);
+                return ticket;
             }
             compartment.unpin();
         }
@@ -40,6 +50,9 @@ final class KeyedBulkhead implements Admission {
     @Override
     public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
         KeyedPermits.Compartment compartment = keys.pinned(scope.key(self, key));
+        if (!AdmissionStack.pop(compartment.permits().id)) {
+            return false;
+        }
         compartment.permits().release(ticket, false);
         compartment.unpin();
         return true;
@@ -51,14 +64,15 @@ final class KeyedBulkhead implements Admission {
 
     private record Pinned(KeyedPermits.Compartment compartment, BulkheadLayer layer) {}
 
-    private final class PinningLayer implements Layer {
+    private final class PinningLayer implements Layer, AdmittedAttempt.Source {
         private final Run run;
         private @Nullable Pinned attempt;
 
         PinningLayer(Run run, long ticket) {
             this.run = run;
-            if (ticket != NOT_ENTERED && ticket != LEFT && ticket != QUIET) {
-                attempt = begin(keys.pinned(scope.key(run.self(), run.key())), ticket);
+            if (ticket != NOT_ENTERED && ticket != LEFT) {
+                Object key = scope.key(run.self(), run.key());
+                attempt = begin(ticket == QUIET ? keys.pin(key) : keys.pinned(key), ticket);
             }
         }
 
@@ -78,6 +92,12 @@ final class KeyedBulkhead implements Admission {
                 next.compartment.unpin();
                 throw rejection;
             }
+        }
+
+        @Override
+        public CompletionStage<?> started(CompletionStage<?> stage) {
+            Pinned running = attempt;
+            return running == null ? stage : running.layer.started(stage);
         }
 
         @Override
@@ -105,8 +125,9 @@ final class KeyedBulkhead implements Admission {
         }
 
         @Override
-        public boolean holdsPermit() {
-            return true;
+        public @Nullable AdmittedAttempt admitted() {
+            Pinned running = attempt;
+            return running == null ? null : running.layer.admitted();
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.bulkhead;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.time.Clock;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * they are released.
  */
 public final class Permits implements BulkheadState {
+    /** Identifies this bulkhead in the {@link AdmissionStack}. */
+    final long id = AdmissionStack.newId(true);
+
     private final StripedPermits slots;
     private final LongAdder rejected = new LongAdder();
 

@@ -6,6 +6,7 @@ import dev.reknit.runtime.circuitbreaker.CircuitState.Closed;
 import dev.reknit.runtime.circuitbreaker.CircuitState.Forced;
 import dev.reknit.runtime.circuitbreaker.CircuitState.HalfOpen;
 import dev.reknit.runtime.circuitbreaker.CircuitState.Open;
+import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BreakerView;
@@ -50,6 +51,9 @@ public final class Breaker implements Viewed {
 
     /** Returned instead of a ticket if the call is rejected. */
     static final long REJECTED = CircuitState.REJECTED;
+
+    /** Identifies this breaker in the {@link AdmissionStack}. */
+    final long id = AdmissionStack.newId(false);
 
     private final String name;
     private final BreakerListener listener;

@@ -2,6 +2,7 @@ package dev.reknit.runtime.circuitbreaker;
 
 import dev.reknit.AllInstancesFailedException;
 import dev.reknit.BreakerScope;
+import dev.reknit.BreakerState;
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
@@ -18,6 +19,8 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.event.Event.SettingsDiffer;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.metrics.BreakerMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.time.Clock;
@@ -36,6 +39,9 @@ final class BreakerPolicy implements Policy {
     private final @Nullable NamedSettings ofName;
     private final BreakerMeters meters;
 
+    /** Whether a call may belong to an enclosing attempt. MicroProfile specifies that every call counts. */
+    private final boolean nests;
+
     /**
      * Creates the policy of a method.
      *
@@ -47,6 +53,7 @@ final class BreakerPolicy implements Policy {
         failures = new FailureMatcher(breaker.failOn(), breaker.skipOn());
         name = breaker.name();
         method = context.method();
+        nests = !method.isIntercepted();
         site = method.site();
         environment = context.environment();
         meters = new BreakerMeters(context.meters());
@@ -105,7 +112,26 @@ final class BreakerPolicy implements Policy {
         return breakers.of(self, key);
     }
 
-    /** Admits a call and returns its ticket, or throws the rejection. */
+    /** Admits a first attempt and returns its ticket, or throws the rejection. */
+    long enterFirst(Breaker breaker) {
+        long[] stack = AdmissionStack.ofThread();
+        if (AdmissionStack.contains(stack, breaker.id) && nests) {
+            return Ticket.UNWATCHED;
+        }
+        long ticket = enter(breaker);
+        if (ticket != Ticket.UNWATCHED) {
+            AdmissionStack.push(stack, breaker.id);
+        }
+        return ticket;
+    }
+
+    /** Returns the enclosing attempt that a breaker has admitted; null if there is none. */
+    @Nullable
+    AdmittedAttempt enclosing(Breaker breaker) {
+        return nests ? AdmissionStack.enclosing(breaker.id) : null;
+    }
+
+    /** Admits an attempt and returns its ticket, or throws the rejection. */
     long enter(Breaker breaker) {
         long ticket = breaker.pass();
         return ticket >= 0 ? ticket : ask(breaker);
@@ -137,24 +163,73 @@ final class BreakerPolicy implements Policy {
         };
     }
 
-    /** Records the outcome of an attempt that has a layer. */
-    void ended(Breaker breaker, long ticket, Run run) {
+    /** Records the outcome of an attempt that has a layer, and returns whether it counts as a success. */
+    boolean ended(Breaker breaker, long ticket, Run run) {
         Throwable failure = run.failure();
+        if (failure != null && Ticket.kind(ticket) == Ticket.TRIAL && isOwnRejection(breaker, failure)) {
+            breaker.ended(ticket, false, clock());
+            return false;
+        }
         if (isNeutral(run)) {
             breaker.forget(ticket, clock());
-            return;
+            return false;
         }
-        boolean failed = (failure == null || run.classification().matches(failures, failure))
-                && run.verdict().failure();
+        boolean failed = isFailure(run);
         meters.ended(!failed);
         if (failed) {
-            // The remembered failure omits the result, which may hold a connection.
-            breaker.remember(
-                    failure != null
-                            ? failure
-                            : new ResultRejectedException("the result is classified as failed", null));
+            remember(breaker, run);
         }
         breaker.ended(ticket, failed, clock());
+        return !failed;
+    }
+
+    /**
+     * Records the outcome of an attempt that belongs to an enclosing attempt. The breaker counts only a failure that
+     * comes after the success of the enclosing attempt, which therefore has not waited for it.
+     */
+    void endedWithin(AdmittedAttempt enclosing, Breaker breaker, Run run) {
+        if (isNeutral(run)) {
+            return;
+        }
+        boolean failed = isFailure(run);
+        meters.ended(!failed);
+        if (failed && enclosing.hasSucceeded() && breaker.state() == BreakerState.CLOSED) {
+            long ticket = breaker.enter(clock());
+            if (ticket != Breaker.REJECTED) {
+                remember(breaker, run);
+                breaker.ended(ticket, true, clock());
+            }
+        }
+    }
+
+    private boolean isFailure(Run run) {
+        Throwable failure = run.failure();
+        return (failure == null || run.classification().matches(failures, failure))
+                && run.verdict().failure();
+    }
+
+    private static void remember(Breaker breaker, Run run) {
+        Throwable failure = run.failure();
+        // The remembered failure omits the result, which may hold a connection.
+        breaker.remember(
+                failure != null
+                        ? failure
+                        : new ResultRejectedException(
+                                "the result " + run.classification().describeFailed(run.value()), null));
+    }
+
+    /**
+     * Returns whether a trial has failed because its own breaker rejected a call within it. Such a call was made on a
+     * thread of the application, where its enclosing attempt is unknown. Every later trial would end in the same way,
+     * so the breaker can learn the callee's state only by closing.
+     */
+    private boolean isOwnRejection(Breaker breaker, Throwable failure) {
+        return nests
+                && FailureMatcher.hasCause(
+                        failure,
+                        each -> each instanceof CircuitBreakerOpenException open
+                                && open.state() == BreakerState.HALF_OPEN
+                                && open.breaker().equals(breaker.name()));
     }
 
     /**
@@ -163,12 +238,9 @@ final class BreakerPolicy implements Policy {
      */
     private boolean isNeutral(Run run) {
         Throwable failure = run.failure();
-        if (method.isIntercepted()) {
-            return false;
-        }
-        return failure == null
-                ? run.classification().isNeutral(run.self(), run.value(), null)
-                : (run.wasNotStarted() && !failures.lists(failure.getClass())) || isLocal(run, failure);
+        return failure != null
+                && !method.isIntercepted()
+                && ((run.wasNotStarted() && !failures.lists(failure.getClass())) || isLocal(run, failure));
     }
 
     private boolean isLocal(Run run, Throwable failure) {
@@ -192,6 +264,7 @@ final class BreakerPolicy implements Policy {
 
     /** Records a success on the fast path. */
     void succeeded(Breaker breaker, long ticket) {
+        boolean unused = AdmissionStack.pop(breaker.id);
         if (!breaker.isQuiet()) {
             breaker.ended(ticket, false, clock());
         }

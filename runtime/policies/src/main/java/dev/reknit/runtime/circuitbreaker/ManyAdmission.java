@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 record ManyAdmission(BreakerPolicy policy) implements Admission {
     @Override
     public long enter(@Nullable Object self, @Nullable Object key) {
-        return policy.enter(policy.breaker(self, key));
+        return policy.enterFirst(policy.breaker(self, key));
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 record OneAdmission(BreakerPolicy policy, Breaker breaker) implements Admission {
     @Override
     public long enter(@Nullable Object self, @Nullable Object key) {
-        return policy.enter(breaker);
+        return policy.enterFirst(breaker);
     }
 
     @Override

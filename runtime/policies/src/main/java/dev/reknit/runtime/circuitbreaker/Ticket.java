@@ -7,7 +7,7 @@ import dev.reknit.runtime.Admission;
  * {@link #UNWATCHED} are positive.
  */
 final class Ticket {
-    /** The ticket of a call whose success is not recorded. */
+    /** The ticket of a call whose success is not recorded: the breaker is forced, or the call is nested. */
     static final long UNWATCHED = Admission.QUIET;
 
     /** Issued by a closed breaker; the number is the generation of its state. */

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As in gRPC's own retries (gRFC A6), the trailer {@code grpc-retry-pushback-ms} gives the delay, and forbids the
  * retry if it is negative or malformed; and an expired deadline of the caller ends the retries. A call that was not
- * sent because its deadline had passed, or its context was cancelled, is {@linkplain #isLocal local}.
+ * sent because its deadline had passed, or its context was cancelled, is {@linkplain #isLocal local}. So is a
+ * message that exceeds a size limit: gRPC reports it as {@code RESOURCE_EXHAUSTED}, but it is not retried.
  */
 public final class GrpcFailures implements Classifier {
     private static final String[] EXCEPTIONS = {"io.grpc.StatusRuntimeException", "io.grpc.StatusException"};
@@ -35,6 +36,10 @@ public final class GrpcFailures implements Classifier {
     private static final Pattern PUSHBACK = Pattern.compile("[(,]grpc-retry-pushback-ms=([^,)]*)");
     private static final Pattern CANCELLED = Pattern.compile("(io\\.grpc\\.)?Context (was )?cancelled.*");
 
+    /** The descriptions with which gRPC for Java, Go and C reports its size limits for messages and metadata. */
+    private static final Pattern TOO_LARGE = Pattern.compile(
+            "gRPC message exceeds maximum size|^message too large \\d|metadata larger than \\d|larger than max \\(");
+
     /** Creates the classifier. */
     public GrpcFailures() {}
 
@@ -42,6 +47,9 @@ public final class GrpcFailures implements Classifier {
     public @Nullable Verdict classify(Throwable failure) {
         if (!(CODE.read(STATUS.read(failure)) instanceof Enum<?> code)) {
             return null;
+        }
+        if (isTooLarge(failure)) {
+            return Verdict.PERMANENT;
         }
         Verdict verdict = switch (code.name()) {
             case "UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED" -> Verdict.TRANSIENT;
@@ -54,6 +62,19 @@ public final class GrpcFailures implements Classifier {
         }
         int millis = isLocal(failure) || hasContextExpired(code.getDeclaringClass()) ? -1 : pushbackMillis(failure);
         return millis < 0 ? verdict.with(Repeat.NEVER) : verdict.after(Duration.ofMillis(millis));
+    }
+
+    /** Returns whether a message or its metadata exceeds a fixed limit, which the next attempt would exceed again. */
+    private static boolean isTooLarge(Throwable failure) {
+        Object status = STATUS.read(failure);
+        return "RESOURCE_EXHAUSTED".equals(String.valueOf(CODE.read(status)))
+                && DESCRIPTION.read(status) instanceof String description
+                && TOO_LARGE.matcher(description).find();
+    }
+
+    @Override
+    public @Nullable String status(Object outcome) {
+        return CODE.read(STATUS.read(outcome)) instanceof Enum<?> code ? "gRPC " + code.name() : null;
     }
 
     /** Returns 0 if there is no pushback, and -1 if it is not a 32-bit integer. The last value counts. */
@@ -82,6 +103,9 @@ public final class GrpcFailures implements Classifier {
 
     @Override
     public boolean isLocal(Throwable failure) {
+        if (isTooLarge(failure)) {
+            return true;
+        }
         Object status = STATUS.read(failure);
         // A server may forward the same status from one of its own calls, but in that case the failure has trailers.
         if (!(DESCRIPTION.read(status) instanceof String description)

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * are {@linkplain Verdict#PERMANENT permanent}, and other 5xx {@linkplain Verdict#TRANSIENT transient}. Any other
  * status is an answer. {@code Retry-After} gives the delay.
  *
- * <p>A call that may have been executed is repeated only if it is declared {@link dev.reknit.Idempotent}, or its HTTP
- * method is known to be idempotent, as GET and PUT are. The method is taken from the outcome, the arguments, the
- * annotations of a client interface, and the calls in the guarded code.
+ * <p>A call that may have been executed is repeated only if it is declared {@link dev.reknit.Idempotent}, or its request
+ * has an idempotent HTTP method, such as GET or PUT. The request is read from the arguments, the result, or the
+ * annotation of a client interface. The build warns of a method that has none of these.
  */
 public final class HttpFailures implements Classifier, ReadsHttp {
     private static final String AWS = "software.amazon.awssdk.core.exception.";
@@ -123,6 +123,12 @@ public final class HttpFailures implements Classifier, ReadsHttp {
         return value.isEmpty() && response instanceof Throwable failure && failure.getCause() != null
                 ? HttpMessages.header(failure.getCause(), name)
                 : value;
+    }
+
+    @Override
+    public @Nullable String status(Object outcome) {
+        int status = HttpMessages.status(outcome);
+        return status == 0 ? null : "HTTP " + status;
     }
 
     @Override

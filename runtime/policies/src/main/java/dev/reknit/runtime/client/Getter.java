@@ -57,7 +57,8 @@ public final class Getter extends ClassValue<Optional<MethodHandle>> {
         return owners;
     }
 
-    boolean isOf(Class<?> type) {
+    /** Returns whether objects of a type have this method. */
+    public boolean isOf(Class<?> type) {
         return get(type).isPresent();
     }
 

@@ -201,6 +201,14 @@ public final class HttpMessages {
                 .toList();
     }
 
+    /** Returns the names of the types whose objects show the HTTP method of their request. */
+    public static List<String> typesWithMethod() {
+        return Stream.concat(
+                        TO_METHOD.stream().flatMap(each -> each.owners().stream()), Stream.of("retrofit2.Response"))
+                .distinct()
+                .toList();
+    }
+
     /** Returns whether objects of a type have a status that this class can read. */
     public static boolean isReadable(Class<?> type) {
         return FORMAT.get(type) != -1;

@@ -20,7 +20,7 @@ public enum Idempotency {
      * Classifies the name of an HTTP method by RFC 9110, section 9.2.2, which includes the safe methods of other
      * specifications. Null or empty stands for no request.
      */
-    static Idempotency ofMethod(@Nullable Object name) {
+    public static Idempotency ofMethod(@Nullable Object name) {
         return switch (name == null ? "" : name.toString()) {
             // Spring reports UNKNOWN for a response that was built without a request.
             case "", "UNKNOWN" -> NO_REQUEST;

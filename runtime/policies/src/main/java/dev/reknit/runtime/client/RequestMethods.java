@@ -1,27 +1,19 @@
 package dev.reknit.runtime.client;
 
-import static dev.reknit.runtime.client.Idempotency.IDEMPOTENT;
 import static dev.reknit.runtime.client.Idempotency.NOT_IDEMPOTENT;
 import static dev.reknit.runtime.client.Idempotency.NO_REQUEST;
-import static dev.reknit.runtime.client.Idempotency.UNKNOWN;
 
-import dev.reknit.runtime.internal.ClassCode.Kind;
-import dev.reknit.runtime.internal.ClassCode.Use;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes the annotations, calls and constants by which an application selects the HTTP method for each client. */
+/** Reads the HTTP method of a call from its arguments, and from the annotations of a client interface. */
 public final class RequestMethods {
-    private static final String SPRING_METHOD = "org.springframework.http.HttpMethod";
-    private static final String RETURNS_METHOD = ")Lorg/springframework/http/HttpMethod;";
-
     private static final Getter METHOD = Getter.of(
             "method",
             "org.springframework.web.service.annotation.HttpExchange",
@@ -30,54 +22,8 @@ public final class RequestMethods {
     private static final Getter REQUEST_LINE =
             Getter.of("value", "feign.RequestLine", "jakarta.ws.rs.HttpMethod", "javax.ws.rs.HttpMethod");
 
-    private static final String VERBS = "get|head|options|trace|put|delete|post|patch";
     private static final Pattern RETROFIT =
-            Pattern.compile("retrofit2\\.http\\.(" + VERBS.toUpperCase(Locale.ROOT) + ")");
-
-    /** Calls, as {@code owner#name}, that have the HTTP method in their name. */
-    private static final Pattern NAMED = Pattern.compile(String.join(
-            "|",
-            "java\\.net\\.http\\.HttpRequest\\$Builder#((?i:" + VERBS + "))",
-            "org\\.springframework\\.[\\w.]*(?:\\.RestClient|\\.WebClient|\\.RequestEntity)#(" + VERBS + ")",
-            "org\\.springframework\\.web\\.client\\.Rest(?:Template|Operations)#(" + VERBS + ")(?:For\\w+)?",
-            "okhttp3\\.Request\\$Builder#(" + VERBS + ")(?:\\$default)?",
-            "org\\.apache\\.hc\\.[\\w.]*(?:RequestBuilder|fluent\\.Request)#(" + VERBS + ")",
-            // For the following clients only POST and PATCH are recognized. Their other requests go unseen, so a
-            // recognized GET would not prove that all requests are idempotent.
-            "org\\.apache\\.http\\.client\\.methods\\.Http(Post|Patch)#<init>",
-            "(?:org\\.apache\\.http|jakarta\\.ws\\.rs|javax\\.ws\\.rs|reactor\\.netty)\\.[\\w.$]+#((?i:post|patch))",
-            "org\\.apache\\.hc\\.client5\\.http\\.classic\\.methods\\.Http((?i:" + VERBS + "))#<init>"));
-
-    /** Calls, with their descriptors, that begin a request which is a GET unless a later call changes that. */
-    private static final Pattern GET_BY_DEFAULT = Pattern.compile(String.join(
-            "|",
-            "java\\.net\\.http\\.HttpRequest#newBuilder\\((Ljava/net/URI;)?\\).*",
-            "java\\.net\\.URL#open(Connection|Stream)\\(.*",
-            "okhttp3\\.Request\\$Builder#<init>\\(\\)V"));
-
-    /** The operations of AWS that only read. The SDK does not expose their HTTP methods. */
-    private static final Pattern AWS_READ =
-            Pattern.compile("software\\.amazon\\.awssdk\\.services\\.[\\w.]+Client#(get|head|list|describe)[A-Z]\\w*");
-
-    /** Calls that select a method at run time, or that run code which is not known. */
-    private static final Pattern HIDDEN = Pattern.compile(String.join(
-            "|",
-            "java\\.net\\.http\\.HttpRequest(#newBuilder|\\$Builder#(method|copy))",
-            "javax?\\.net\\.[\\w.]*URLConnection#(setRequestMethod|setDoOutput|getOutputStream)",
-            "org\\.springframework\\.http\\.HttpMethod#(valueOf|equals|matches)",
-            "okhttp3\\.Request(#newBuilder|#<init>|\\$Builder#(method|<init>))",
-            "org\\.apache\\.hc\\.[\\w.]*Request\\w*#(<init>|create|copy)",
-            "software\\.amazon\\.awssdk\\.services\\.[\\w.]+Client#\\w+",
-            "java\\.lang\\.reflect\\.Method#invoke"));
-
-    /** Spring's calls that take the method as an argument. */
-    private static final Pattern BY_ARGUMENT = Pattern.compile("org\\.springframework\\.[\\w.]*"
-            + "\\.((RestClient|WebClient|RequestEntity)#method|Rest(Template|Operations)#(exchange|execute))");
-
-    /** The descriptors of fields that hold a request, or its method, which other code has selected. */
-    private static final Pattern HELD = Pattern.compile("L(java/net/http|org/springframework|okhttp3|retrofit2|"
-            + "org/apache/hc)/(.*/)?(\\w*Request(Entity|Builder|\\$Builder)?|HttpMethod|Call|Http(Post|Patch)|"
-            + "\\w+Client\\$Request\\w+Spec);");
+            Pattern.compile("retrofit2\\.http\\.(GET|HEAD|OPTIONS|TRACE|PUT|DELETE|POST|PATCH)");
 
     private RequestMethods() {}
 
@@ -95,7 +41,7 @@ public final class RequestMethods {
      * method, the annotations describe the request that the method serves. They therefore cannot prove that the
      * requests it sends are idempotent.
      */
-    static Idempotency ofAnnotations(Method method) {
+    public static Idempotency ofAnnotations(Method method) {
         Idempotency found = NO_REQUEST;
         for (Annotation each : method.getAnnotations()) {
             found = found.and(ofAnnotation(each));
@@ -117,14 +63,27 @@ public final class RequestMethods {
     }
 
     private static Idempotency ofAnnotation(Annotation annotation) {
-        Matcher retrofit = RETROFIT.matcher(annotation.annotationType().getName());
+        return ofAnnotation(
+                annotation.annotationType().getName(),
+                attribute -> (attribute.equals("method") ? METHOD : REQUEST_LINE).read(annotation));
+    }
+
+    /**
+     * Returns the idempotency that one annotation of a client interface shows. The weaver applies the same rule to class
+     * files.
+     *
+     * @param type the binary name of the annotation
+     * @param attributes returns the value of an attribute: a string, a constant, an array of these, or null
+     */
+    public static Idempotency ofAnnotation(String type, Function<String, @Nullable Object> attributes) {
+        Matcher retrofit = RETROFIT.matcher(type);
         if (retrofit.matches()) {
             return Idempotency.ofMethod(retrofit.group(1));
         }
-        if (REQUEST_LINE.read(annotation) instanceof String line) {
+        if (REQUEST_LINE.owners().contains(type) && attributes.apply("value") instanceof String line) {
             return Idempotency.ofMethod(line.strip().split(" ", 2)[0]);
         }
-        return ofNames(METHOD.read(annotation));
+        return METHOD.owners().contains(type) ? ofNames(attributes.apply("method")) : NO_REQUEST;
     }
 
     private static Idempotency ofNames(@Nullable Object names) {
@@ -136,44 +95,5 @@ public final class RequestMethods {
             found = found.and(Idempotency.ofMethod(each));
         }
         return found;
-    }
-
-    /** Returns the idempotency that some code shows through its library calls and the fields that it reads. */
-    static Idempotency ofUses(Collection<Use> uses) {
-        Idempotency found = NO_REQUEST;
-        boolean needsConstant = false;
-        boolean hasConstant = false;
-        for (Use each : uses) {
-            boolean isField = each.kind() == Kind.FIELD || each.kind() == Kind.STATIC_FIELD;
-            if (isField && each.owner().equals(SPRING_METHOD)) {
-                found = found.and(Idempotency.ofMethod(each.name()));
-                hasConstant = true;
-            } else if (isField) {
-                found = found.and(HELD.matcher(each.descriptor()).matches() ? UNKNOWN : NO_REQUEST);
-            } else {
-                String call = each.owner() + "#" + each.name();
-                Idempotency ofCall = ofLibraryCall(call, each.descriptor());
-                found = found.and(ofCall);
-                needsConstant |= BY_ARGUMENT.matcher(call).matches();
-                hasConstant |= ofCall != NO_REQUEST && each.owner().endsWith(".RequestEntity");
-            }
-        }
-        return needsConstant && !hasConstant ? found.and(UNKNOWN) : found;
-    }
-
-    private static Idempotency ofLibraryCall(String call, String descriptor) {
-        Matcher named = NAMED.matcher(call);
-        if (named.matches()) {
-            int group = 1;
-            while (named.group(group) == null) {
-                group++;
-            }
-            return Idempotency.ofMethod(named.group(group).toUpperCase(Locale.ROOT));
-        }
-        if (GET_BY_DEFAULT.matcher(call + descriptor).matches()
-                || AWS_READ.matcher(call).matches()) {
-            return IDEMPOTENT;
-        }
-        return HIDDEN.matcher(call).matches() || descriptor.endsWith(RETURNS_METHOD) ? UNKNOWN : NO_REQUEST;
     }
 }

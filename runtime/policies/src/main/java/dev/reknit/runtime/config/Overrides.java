@@ -151,7 +151,7 @@ public final class Overrides {
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
-        Map<String, Object> changes = changes(written, policy, !onMethod);
+        Map<String, Object> changes = changes(written, policy, name -> target.keys(policy, name, !onMethod));
         changes.forEach((name, value) -> overridden.add(
                 () -> explicit.get().contains(name) ? overridden(written, name, value) : Optional.empty()));
         return withDefaults(
@@ -206,7 +206,26 @@ public final class Overrides {
         return !settings.isEmpty()
                 && Arrays.stream(type.getDeclaredMethods())
                         .map(each -> target.keys(type.getSimpleName(), each.getName(), true))
-                        .anyMatch(keys -> settings.find(keys.subList(0, keys.size() - 1)) != null);
+                        .anyMatch(keys -> settings.find(named(keys)) != null);
+    }
+
+    /** Applies only the keys that name this method or its class; returns null if one of them disables the annotation. */
+    public <A extends Annotation> @Nullable A applyNamed(A annotation) {
+        if (settings.isEmpty()) {
+            return annotation;
+        }
+        String policy = annotation.annotationType().getSimpleName();
+        Setting enabled = find(named(target.keys(policy, Key.ENABLED, true)));
+        if (enabled != null && !Values.flag(enabled)) {
+            return null;
+        }
+        Map<String, Object> changes = changes(annotation, policy, name -> named(target.keys(policy, name, true)));
+        return changes.isEmpty() ? annotation : SyntheticAnnotation.of(annotation, changes);
+    }
+
+    /** Drops the last of the keys of an attribute, which applies to the whole application. */
+    private static List<String> named(List<String> keys) {
+        return keys.subList(0, keys.size() - 1);
     }
 
     /**
@@ -255,10 +274,10 @@ public final class Overrides {
                 Policies.attribute(annotation.annotationType(), name).orElseThrow(), annotation);
     }
 
-    private Map<String, Object> changes(Annotation written, String policy, boolean onClass) {
+    private Map<String, Object> changes(Annotation written, String policy, Function<String, List<String>> keys) {
         Map<String, Setting> settings = new LinkedHashMap<>();
         for (Method each : written.annotationType().getDeclaredMethods()) {
-            Setting setting = find(target.keys(policy, each.getName(), onClass));
+            Setting setting = find(keys.apply(each.getName()));
             if (setting != null) {
                 settings.put(each.getName(), setting);
             }

@@ -73,9 +73,9 @@ public final class Policies {
         return Collections.unmodifiableSortedMap(byName);
     }
 
-    /** Returns whether a name is that of one of the {@link #QUALIFIERS}. */
+    /** Returns whether a name is that of one of the {@link #QUALIFIERS}, or of a probe, which qualifies a pool. */
     public static boolean isQualifier(String name) {
-        return name.equals("Classify") || name.equals("Idempotent");
+        return name.equals("Classify") || name.equals("Idempotent") || name.equals("Probe");
     }
 
     boolean has(String name) {

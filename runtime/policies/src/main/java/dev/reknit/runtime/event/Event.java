@@ -128,13 +128,20 @@ public sealed interface Event
      * @param maxAttempts the maximum number of attempts; 0 for no limit
      * @param delayNanos the wait before the next attempt, in nanoseconds
      * @param failure the exception that the attempt threw; null for a result that was not accepted
+     * @param status the status that a classifier has read, such as {@code HTTP 503}; empty for none
      */
     record AttemptFailed(
             Site site,
             int attempt,
             int maxAttempts,
             long delayNanos,
-            @Nullable Throwable failure) implements AtSite {
+            @Nullable Throwable failure,
+            String status) implements AtSite {
+        /** Creates an event without a status. */
+        public AttemptFailed(Site site, int attempt, int maxAttempts, long delayNanos, @Nullable Throwable failure) {
+            this(site, attempt, maxAttempts, delayNanos, failure, "");
+        }
+
         @Override
         public Kind kind() {
             return Kind.ATTEMPT_FAILED;
@@ -147,6 +154,9 @@ public sealed interface Event
             to.put("maxAttempts", maxAttempts == 0 ? "unlimited" : maxAttempts);
             to.put("delayMs", delayNanos / 1_000_000);
             to.put("failure", failure == null ? "result not accepted" : Fields.describe(failure));
+            if (!status.isEmpty()) {
+                to.put("status", status);
+            }
         }
     }
 
@@ -174,12 +184,19 @@ public sealed interface Event
      * @param attempts the number of attempts made
      * @param reason why no further attempt is made
      * @param failure the last failure; null for a result that was not accepted
+     * @param status the status that a classifier has read, such as {@code HTTP 503}; empty for none
      */
     record GaveUp(
             Site site,
             int attempts,
             String reason,
-            @Nullable Throwable failure) implements AtSite {
+            @Nullable Throwable failure,
+            String status) implements AtSite {
+        /** Creates an event without a status. */
+        public GaveUp(Site site, int attempts, String reason, @Nullable Throwable failure) {
+            this(site, attempts, reason, failure, "");
+        }
+
         @Override
         public Kind kind() {
             return Kind.GAVE_UP;
@@ -191,6 +208,9 @@ public sealed interface Event
             to.put("attempts", attempts);
             to.put("reason", reason);
             to.put("failure", failure == null ? "result not accepted" : Fields.describe(failure));
+            if (!status.isEmpty()) {
+                to.put("status", status);
+            }
         }
     }
 

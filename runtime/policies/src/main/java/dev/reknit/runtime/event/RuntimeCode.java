@@ -40,7 +40,7 @@ public enum RuntimeCode implements Condition {
     RESULT_NOT_READABLE(
             "plan",
             WARN,
-            "HTTP status of a result cannot be read, breakers ignore it",
+            "HTTP status of a result cannot be read, it counts as a success",
             "at resultType",
             "add a Classifier or failIf for this type; for a Call, execute it in the method"),
     REPEAT_WITHHELD("retry", WARN, "call not repeated, it may have been executed", "at reason fix", ""),

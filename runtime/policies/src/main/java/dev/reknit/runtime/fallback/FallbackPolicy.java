@@ -107,7 +107,8 @@ final class FallbackPolicy implements Policy {
         }
         if (failure == null) {
             failure = new ResultRejectedException(
-                    run.method().site() + ": the result is classified as failed", run.value());
+                    run.method().site() + ": the result " + run.classification().describeFailed(run.value()),
+                    run.value());
         } else if (!run.classification().matches(matcher, failure)) {
             return Layer.PASS;
         }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.ResultRejectedException;
 import dev.reknit.Verdict;
+import dev.reknit.runtime.Classification;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +16,12 @@ record FailedAttempt(
         Throwable failure,
         Verdict verdict,
         @Nullable Object classifiedResult) {
-    static FailedAttempt ofResult(String attempt, @Nullable Object result, Verdict verdict) {
+    static FailedAttempt ofResult(
+            String attempt, @Nullable Object result, Verdict verdict, Classification classification) {
         return new FailedAttempt(
                 Fault.WRONG,
-                new ResultRejectedException(attempt + " returned a result that is classified as failed", result),
+                new ResultRejectedException(
+                        attempt + " returned a result that " + classification.describeFailed(result), result),
                 verdict,
                 result);
     }

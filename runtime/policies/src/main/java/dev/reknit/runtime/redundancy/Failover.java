@@ -9,6 +9,7 @@ import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Classification;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.PooledMethod;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event.FailedOver;
@@ -125,11 +126,13 @@ final class Failover {
     @Nullable
     Object invoke(Choice choice) throws Throwable {
         Run begun = run;
+        PooledMethod path = target.pooled();
+        Invoker invoker =
+                path != null && path.hasFaults() ? path.withFaults(choice.name(), target.invoker()) : target.invoker();
         // In a vote, every instance is meant to execute the call, so the attempts are not treated as competing.
         Object result = begun == null || plan.strategy() == Strategy.VOTE
-                ? target.invoker().invoke(choice.instance(), arguments)
-                : PooledMethod.attempt(
-                        begun, choice.instance(), () -> target.invoker().invoke(choice.instance(), arguments));
+                ? invoker.invoke(choice.instance(), arguments)
+                : PooledMethod.attempt(begun, choice.instance(), () -> invoker.invoke(choice.instance(), arguments));
         plan.look(target.method(), result);
         return result;
     }
@@ -261,7 +264,11 @@ final class Failover {
             return new FailedAttempt(Fault.THREW, thrown, verdict, null);
         }
         if (!verdict.isAnswer()) {
-            return FailedAttempt.ofResult(plan.site() + ": " + target.name() + " of " + choice.name(), value, verdict);
+            return FailedAttempt.ofResult(
+                    plan.site() + ": " + target.name() + " of " + choice.name(),
+                    value,
+                    verdict,
+                    target.classification());
         }
         ResultRejectedException wrong = wrong(choice, value);
         return wrong == null ? null : new FailedAttempt(Fault.WRONG, wrong, Verdict.TRANSIENT, null);

@@ -175,7 +175,9 @@ final class FieldPlan {
                 1,
                 ProbePlan::isResult,
                 ofStatic);
-        this.probe = prober == null ? ProbePlan.of(lookup, type) : ProbePlan.of(prober.invoker(), prober.method());
+        this.probe = prober == null
+                ? ProbePlan.of(lookup, type, field)
+                : ProbePlan.of(prober.invoker(), prober.method(), field);
         this.id = method("id", redundant.id(), "String " + redundant.id() + "(instance)", 1, String.class);
         this.maxAttempts = redundant.maxAttempts();
         this.rethrows = redundant.rethrow();
@@ -205,6 +207,7 @@ final class FieldPlan {
         this.timeoutNanos = Nanos.of(redundant.timeout(), redundant.timeoutUnit());
         this.delayNanos = Nanos.of(redundant.delay(), redundant.delayUnit());
         this.direct = isPlain()
+                && paths.values().stream().noneMatch(PooledMethod::hasFaults)
                 && !isConcurrent()
                 && paths.values().stream()
                         .noneMatch(each -> each.method().getReturnType().isPrimitive()

@@ -163,7 +163,7 @@ final class Group implements InvocationHandler {
             known = createHealth(plan);
             // Report outside the lock, because an observer may query this group.
             known.numbers().reportOnce(plan.site().owner(), Environment.current());
-            prober.restart(plan);
+            prober.start(plan);
         } else if (known.adopt(plan)) {
             prober.start(plan);
         }

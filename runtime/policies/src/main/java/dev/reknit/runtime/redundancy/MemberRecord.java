@@ -144,6 +144,7 @@ final class MemberRecord {
             known = new Pulse(plan);
             pulse = known;
         }
+        known.adopt(plan);
         return known;
     }
 

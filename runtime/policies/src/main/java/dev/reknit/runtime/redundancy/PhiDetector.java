@@ -56,6 +56,11 @@ final class PhiDetector {
         unusual = true;
     }
 
+    /** Returns the length of the current silence. */
+    long nanos(long now) {
+        return now - last;
+    }
+
     boolean hasHeard() {
         return heard;
     }

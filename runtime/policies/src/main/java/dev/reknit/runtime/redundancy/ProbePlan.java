@@ -1,6 +1,7 @@
 package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Probe;
+import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.Violation;
@@ -26,9 +27,10 @@ record ProbePlan(Invoker invoker, long intervalNanos, long timeoutNanos, int ris
     /**
      * Returns the probe plan of an interface, or null if the interface has no probe.
      *
+     * @param field the source of the settings; null to use the annotation as written
      * @throws IllegalArgumentException if the probe is declared incorrectly
      */
-    static @Nullable ProbePlan of(MethodHandles.Lookup lookup, Class<?> type) {
+    static @Nullable ProbePlan of(MethodHandles.Lookup lookup, Class<?> type, @Nullable GuardedField field) {
         Method[] probes = Arrays.stream(type.getMethods())
                 .filter(each -> each.isAnnotationPresent(Probe.class))
                 .toArray(Method[]::new);
@@ -47,18 +49,22 @@ record ProbePlan(Invoker invoker, long intervalNanos, long timeoutNanos, int ris
         }
         try {
             Invoker invoker = Invoker.of(lookup, method);
-            return of((owner, instance) -> invoker.invoke(instance[0], new Object[0]), method);
+            return of((owner, instance) -> invoker.invoke(instance[0], new Object[0]), method, field);
         } catch (IllegalAccessException denied) {
             throw new IllegalArgumentException(
                     "Probe on " + place + " cannot be called; " + OpenPackages.cure(type), denied);
         }
     }
 
-    /** Returns the probe of an invoker that takes the field's object and an instance. */
-    static ProbePlan of(Invoker invoker, Method method) {
-        Probe probe = method.isAnnotationPresent(Probe.class)
+    /** Returns the probe of an invoker that takes the field's object and an instance; null if it is disabled. */
+    static @Nullable ProbePlan of(Invoker invoker, Method method, @Nullable GuardedField field) {
+        Probe written = method.isAnnotationPresent(Probe.class)
                 ? method.getAnnotation(Probe.class)
                 : SyntheticAnnotation.of(Probe.class, Map.of());
+        Probe probe = field == null ? written : field.probe(written, method);
+        if (probe == null) {
+            return null;
+        }
         Violation.refuseAny(
                 ProbeNumbers.of(probe).violations(),
                 "Probe",

@@ -7,6 +7,7 @@ import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Fields;
 import dev.reknit.runtime.event.InstanceEvent;
+import dev.reknit.runtime.internal.BackgroundTask;
 import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.time.Nanos;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
@@ -36,28 +37,29 @@ final class Prober {
     @GuardedBy("this")
     private @Nullable Cancellable next;
 
+    /** The environment of the next round; null while there is none. */
+    @GuardedBy("this")
+    private @Nullable Environment scheduledIn;
+
     Prober(Group group) {
         this.group = group;
     }
 
-    /** Schedules the next round of probes, unless it is already scheduled. */
+    /**
+     * Schedules the next round of probes, unless it is already scheduled. A call in a test moves the rounds to the
+     * test's environment, which may differ from the one in which the object was constructed.
+     */
     synchronized void start(FieldPlan plan) {
+        Environment environment = plan.environment();
+        if (next != null && environment != scheduledIn && environment != Environment.system()) {
+            next.cancel();
+            suspend();
+        }
         ProbePlan probe = plan.probe();
         if (probe != null && next == null && !stopped) {
-            next = schedule(new WeakReference<>(this), plan.environment(), probe.intervalNanos());
+            scheduledIn = environment;
+            next = schedule(new WeakReference<>(this), environment, probe.intervalNanos());
         }
-    }
-
-    /**
-     * Moves the probe rounds to the environment of the first call. In a test, that environment may differ from the one
-     * in which the object was constructed.
-     */
-    synchronized void restart(FieldPlan plan) {
-        if (next != null && plan.environment() != Environment.system()) {
-            next.cancel();
-            next = null;
-        }
-        start(plan);
     }
 
     private static Cancellable schedule(WeakReference<Prober> reference, Environment environment, long nanos) {
@@ -65,15 +67,40 @@ final class Prober {
         Runnable round = () -> {
             Prober prober = reference.get();
             if (prober != null) {
-                within(environment, () -> prober.round(environment.clock().nanoTime() - due > nanos / 2));
+                within(
+                        environment,
+                        () -> prober.round(environment, environment.clock().nanoTime() - due > nanos / 2));
             }
         };
+        if (environment.scheduler() != SystemTime.INSTANCE) {
+            return environment.scheduler().schedule(nanos, new Discardable(round, () -> {
+                Prober prober = reference.get();
+                if (prober != null) {
+                    prober.suspend();
+                }
+            }));
+        }
         // Rounds go through a queue, because pools that were created together all become due at the same time.
-        return environment
-                .scheduler()
-                .schedule(
-                        nanos,
-                        environment.scheduler() == SystemTime.INSTANCE ? () -> ProbeQueue.ROUNDS.add(round) : round);
+        return environment.scheduler().schedule(nanos, () -> ProbeQueue.ROUNDS.add(round));
+    }
+
+    /** A timer that may be pending when a test ends. */
+    private record Discardable(Runnable whenDue, Runnable whenDiscarded) implements BackgroundTask {
+        @Override
+        public void run() {
+            whenDue.run();
+        }
+
+        @Override
+        public void discard() {
+            whenDiscarded.run();
+        }
+    }
+
+    /** Forgets the next round. A call in another environment starts the rounds again. */
+    private synchronized void suspend() {
+        next = null;
+        scheduledIn = null;
     }
 
     /** Runs a callback of a timer or of another thread in the environment of its pool. */
@@ -154,10 +181,13 @@ final class Prober {
         }
     }
 
-    private void round(boolean late) {
+    private void round(Environment environment, boolean late) {
         FieldPlan plan = group.plan();
         synchronized (this) {
-            next = null;
+            if (environment != scheduledIn) {
+                return; // The rounds have moved while this one was starting.
+            }
+            suspend();
             start(plan);
         }
         ProbePlan probe = plan.probe();
@@ -207,11 +237,17 @@ final class Prober {
                         return problem.complete(Redaction.of(Fields.describe(failure)));
                     }
                 });
-        Cancellable timer = environment.scheduler().schedule(probe.timeoutNanos(), () -> {
+        Runnable timeUp = () -> {
             if (problem.complete("a probe took longer than " + Nanos.text(probe.timeoutNanos()))) {
                 attempt.interrupt();
             }
-        });
+        };
+        Cancellable timer = environment.scheduler().schedule(probe.timeoutNanos(), new Discardable(timeUp, () -> {
+            if (problem.cancel(false)) {
+                pulse.discarded();
+                attempt.interrupt();
+            }
+        }));
         problem.thenAccept(reason -> {
             timer.cancel();
             within(environment, () -> ended(plan, record, pulse, reason));

@@ -8,8 +8,8 @@ final class Pulse {
     /** The number of probes that have not ended, including abandoned ones. */
     final AtomicInteger underWay = new AtomicInteger();
 
-    private final ProbePlan plan;
-    private final PhiDetector silence;
+    private ProbePlan plan;
+    private PhiDetector silence;
     private int successes;
     private int failures;
     private boolean down;
@@ -23,6 +23,14 @@ final class Pulse {
         this.silence = new PhiDetector(plan.intervalNanos());
     }
 
+    /** Applies new settings. The gaps that the detector has learned are dropped if the interval changes. */
+    synchronized void adopt(ProbePlan next) {
+        if (next.intervalNanos() != plan.intervalNanos()) {
+            silence = new PhiDetector(next.intervalNanos());
+        }
+        plan = next;
+    }
+
     /** Marks a probe as running. Returns false if one already is. */
     synchronized boolean begin() {
         boolean free = !probing;
@@ -30,12 +38,20 @@ final class Pulse {
         return free;
     }
 
+    /** Ends a probe without a result. */
+    synchronized void discarded() {
+        probing = false;
+    }
+
     /** Records a successful probe, and returns whether it has brought the instance up. */
     synchronized boolean succeeded(long now) {
+        // A suspected instance that answers in time, without a failed probe, has only paused. Its gap is learned.
+        boolean wasOutage =
+                down && (failures > 0 || silence.nanos(now) - 2 * plan.intervalNanos() > plan.timeoutNanos());
         probing = false;
         failures = 0;
         successes++;
-        if (down || now - judgedAt > 2 * plan.intervalNanos()) {
+        if (wasOutage || now - judgedAt > 2 * plan.intervalNanos()) {
             // Exclude this gap from the statistics, because it would delay the detection of the next failure.
             silence.forgive(now);
         }

@@ -113,7 +113,8 @@ final class RecoveryBlock implements Policy {
             return new FailedAttempt(Fault.THREW, thrown, run.verdict(), null);
         }
         if (!run.verdict().isAnswer()) {
-            return FailedAttempt.ofResult(run.method().site() + ": " + attempted, run.value(), run.verdict());
+            return FailedAttempt.ofResult(
+                    run.method().site() + ": " + attempted, run.value(), run.verdict(), run.classification());
         }
         try {
             if (accept == null || accept.test(run.self(), run.value())) {

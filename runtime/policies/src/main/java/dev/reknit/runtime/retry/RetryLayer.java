@@ -28,7 +28,10 @@ final class RetryLayer implements Layer {
     private boolean retried;
     private boolean counted;
 
-    /** The most recent earlier failures, oldest first. They are added to the final failure as suppressed exceptions. */
+    /** The failure of the latest earlier attempt. Earlier failures are added to the final failure as suppressed ones. */
+    private @Nullable Throwable previous;
+
+    /** The most recent failures before {@link #previous}, oldest first; null until there is one. */
     private @Nullable Deque<Throwable> earlier;
 
     RetryLayer(RetryPolicy policy, Run run, long ticket) {
@@ -128,7 +131,8 @@ final class RetryLayer implements Layer {
         retried = true;
         policy.meters().retry();
         if (run.wants(AttemptFailed.class)) {
-            run.publish(new AttemptFailed(run.method().site(), attempts, most < 0 ? 0 : most + 1, wait, run.failure()));
+            run.publish(new AttemptFailed(
+                    run.method().site(), attempts, most < 0 ? 0 : most + 1, wait, run.failure(), status()));
         }
         if (step != null) {
             step.retryAfter(wait, run.failure());
@@ -198,31 +202,39 @@ final class RetryLayer implements Layer {
 
     private void publishGaveUp(String reason) {
         if (run.wants(GaveUp.class)) {
-            run.publish(new GaveUp(run.method().site(), attempts, reason, run.failure()));
+            run.publish(new GaveUp(run.method().site(), attempts, reason, run.failure(), status()));
         }
+    }
+
+    private String status() {
+        return run.classification().status(run.value(), run.failure());
     }
 
     private void keep(@Nullable Throwable failure) {
         if (failure == null) {
             return;
         }
-        if (earlier == null) {
-            earlier = new ArrayDeque<>(Suppressed.LIMIT);
+        if (previous != null) {
+            earlier = earlier == null ? new ArrayDeque<>(Suppressed.LIMIT) : earlier;
+            if (earlier.size() == Suppressed.LIMIT - 1) {
+                earlier.removeFirst();
+            }
+            earlier.addLast(previous);
         }
-        if (earlier.size() == Suppressed.LIMIT) {
-            earlier.removeFirst();
-        }
-        earlier.addLast(failure);
+        previous = failure;
         run.trackResultsOf(failure);
     }
 
     private void attachEarlier() {
         Throwable last = run.failure();
-        if (earlier == null || last == null) {
+        if (previous == null || last == null) {
             return;
         }
-        for (Throwable each : earlier) {
-            Suppressed.add(last, each);
+        if (earlier != null) {
+            for (Throwable each : earlier) {
+                Suppressed.add(last, each);
+            }
         }
+        Suppressed.add(last, previous);
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.time;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -134,8 +135,9 @@ final class TimeoutWatchdog implements Watch {
     @Override
     public long nearestNanos() {
         long nearest = NEVER;
-        for (Frame each : table.of(Thread.currentThread())) {
-            nearest = Math.min(nearest, left(each.get()));
+        List<Frame> frames = table.of(Thread.currentThread());
+        for (int i = 0; i < frames.size(); i++) {
+            nearest = Math.min(nearest, left(frames.get(i).get()));
         }
         return nearest;
     }

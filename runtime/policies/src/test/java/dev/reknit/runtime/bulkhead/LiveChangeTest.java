@@ -9,6 +9,8 @@ import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.PlanContext;
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
 import org.junit.jupiter.api.Test;
@@ -32,25 +34,25 @@ class LiveChangeTest {
     @Test
     void smaller_permitsHeldAreKeptAndTheNextGoOutOfUse() throws Throwable {
         Admission before = active("two");
-        long first = before.enter(this, null);
-        long second = before.enter(this, null);
+        long first = enter(before);
+        long second = enter(before);
         Admission after = active("one");
         assertThat(environment.states().all(Permits.class)).hasSize(1);
         assertThat(permits().running()).isEqualTo(2);
         before.leave(first, this, null);
         assertFull(after);
         before.leave(second, this, null);
-        after.leave(after.enter(this, null), this, null);
+        after.leave(enter(after), this, null);
         assertThat(permits().running()).isZero();
     }
 
     @Test
     void larger_moreAreLetInAtOnce() throws Throwable {
         Admission before = active("one");
-        long first = before.enter(this, null);
+        long first = enter(before);
         assertFull(before);
         Admission after = active("two");
-        long second = after.enter(this, null);
+        long second = enter(after);
         assertFull(after);
         before.leave(first, this, null);
         after.leave(second, this, null);
@@ -61,10 +63,10 @@ class LiveChangeTest {
     @Test
     void adaptiveAndBack_permitsComeBack() throws Throwable {
         Admission fixed = active("two");
-        long first = fixed.enter(this, null);
+        long first = enter(fixed);
         Admission measured = active("adaptive");
         assertThat(permits().limit()).isEqualTo(3);
-        long second = measured.enter(this, null);
+        long second = enter(measured);
         fixed.leave(first, this, null);
         Admission again = active("two");
         again.leave(second, this, null);
@@ -86,12 +88,22 @@ class LiveChangeTest {
                 .hasMessage("Bulkhead.value = 0; allowed: 1 to 1000000");
     }
 
+    /** Takes a permit as a caller that is not within an earlier call. */
+    private long enter(Admission policy) throws Throwable {
+        long before = AdmissionStack.bind(AdmittedAttempt.NONE, true);
+        try {
+            return policy.enter(this, null);
+        } finally {
+            AdmissionStack.unbind(before);
+        }
+    }
+
     private Permits permits() {
         return environment.states().all(Permits.class).get(0).state();
     }
 
     private void assertFull(Admission policy) {
-        assertThatThrownBy(() -> policy.enter(this, null)).isInstanceOf(BulkheadException.class);
+        assertThatThrownBy(() -> enter(policy)).isInstanceOf(BulkheadException.class);
     }
 
     private Admission active(String annotated) throws Exception {

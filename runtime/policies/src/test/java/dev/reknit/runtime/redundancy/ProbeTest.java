@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProbeTest {
     private final World world = new World();
@@ -312,6 +314,28 @@ class ProbeTest {
         pulse.succeeded(60_000);
 
         assertThat(pulse.judge(60_300, false)).isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {120, 400})
+    void regularPauses_areLearned_andALastingSilenceIsStillDetected(int pause) {
+        Pulse pulse = new Pulse(new ProbePlan((self, arguments) -> true, 100, 1_000, 2, 3, 8));
+        int lateAlarms = 0;
+        long answerDue = 0;
+        long now = 0;
+        for (; now < 10_000 + 30 * 1_500; now++) {
+            if (now % 100 == 0) {
+                boolean alarm = pulse.judge(now, false) != null;
+                lateAlarms += alarm && now > 10_000 + 3 * 1_500 ? 1 : 0;
+                if (pulse.begin()) {
+                    answerDue = now + 1 + (now >= 10_000 && now % 1_500 == 0 ? pause : 0);
+                }
+            } else if (now == answerDue) {
+                pulse.succeeded(now);
+            }
+        }
+        assertThat(lateAlarms).as("alarms after the first three pauses").isZero();
+        assertThat(pulse.judge(now + 1_000, false)).isNotNull();
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
 import dev.reknit.Fallback;
 import dev.reknit.Retry;
+import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.States;
 import dev.reknit.runtime.event.Event;
@@ -71,9 +72,10 @@ class BulkheadTest {
         Guarded guarded = Play.guarded(One.class);
         Script inner = Script.giving("inner");
         AtomicReference<Throwable> rejection = new AtomicReference<>();
+        CapturedContext otherCaller = CapturedContext.of(Environment.current(), getClass());
         Script outer = Script.of(() -> {
             try {
-                return Play.call(mode, guarded, inner, time);
+                return otherCaller.run(() -> Play.call(mode, guarded, inner, time));
             } catch (BulkheadException full) {
                 rejection.set(full);
                 return "outer";
@@ -95,9 +97,10 @@ class BulkheadTest {
     void rejected_isRetriedAsAnyFailure(Mode mode, VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(OneRetried.class);
         AtomicReference<Throwable> rejection = new AtomicReference<>();
+        CapturedContext otherCaller = CapturedContext.of(Environment.current(), getClass());
         Script outer = Script.of(() -> {
             try {
-                return Play.call(mode, guarded, Script.giving("inner"), time);
+                return otherCaller.run(() -> Play.call(mode, guarded, Script.giving("inner"), time));
             } catch (BulkheadException full) {
                 rejection.set(full);
                 return "outer";
@@ -113,7 +116,8 @@ class BulkheadTest {
     void rejected_fallbackAnswers(Mode mode, VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(OneAnswered.class);
         Script inner = Script.giving("inner");
-        Script outer = Script.of(() -> Play.call(mode, guarded, inner, time));
+        CapturedContext otherCaller = CapturedContext.of(Environment.current(), getClass());
+        Script outer = Script.of(() -> otherCaller.run(() -> Play.call(mode, guarded, inner, time)));
         assertThat(Play.call(mode, guarded, outer, time)).isEqualTo("last");
         assertThat(inner.attempts()).isZero();
     }

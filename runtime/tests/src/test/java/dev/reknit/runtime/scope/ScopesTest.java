@@ -21,6 +21,7 @@ import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.lock.Lease;
+import dev.reknit.runtime.scenario.OtherCaller;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
@@ -170,7 +171,9 @@ class ScopesTest {
                 "other",
                 policy(RateLimit.class).with(RateLimit::value, 2).with(RateLimit::name, "api"),
                 policy(Bulkhead.class).with(Bulkhead::value, 1).with(Bulkhead::name, "api"));
-        assertThatThrownBy(() -> service.named(() -> other.run(() -> {}))).isInstanceOf(BulkheadException.class);
+        OtherCaller caller = new OtherCaller();
+        assertThatThrownBy(() -> service.named(() -> caller.run(() -> other.run(() -> {}))))
+                .isInstanceOf(BulkheadException.class);
         assertThatThrownBy(() -> service.named(NOTHING)).isInstanceOf(RateLimitException.class);
         Reknit.configuration().set("RateLimit/value", "3");
         assertThat(events.of(Event.SettingsDiffer.class)).isEmpty();
@@ -180,11 +183,12 @@ class ScopesTest {
 
     @Test
     void heldPermit_survivesAFloodOfKeys() {
+        OtherCaller caller = new OtherCaller();
         service.isolated(new Account("a", 1), () -> {
             for (int i = 0; i < 5_000; i++) {
                 service.isolated(i, NOTHING);
             }
-            assertThatThrownBy(() -> service.isolated(new Account("a", 1), NOTHING))
+            assertThatThrownBy(() -> caller.run(() -> service.isolated(new Account("a", 1), NOTHING)))
                     .isInstanceOf(BulkheadException.class);
         });
         service.isolated(new Account("a", 1), NOTHING);
@@ -193,11 +197,12 @@ class ScopesTest {
 
     @Test
     void failuresAndModifiedKeys_leakNothing() {
+        OtherCaller caller = new OtherCaller();
         for (int i = 0; i < 1_500; i++) {
             List<Integer> mutable = new ArrayList<>(List.of(i));
             service.isolated(mutable, mutable::clear);
             Integer key = i;
-            assertThatThrownBy(() -> service.isolated(key, () -> service.isolated(key, NOTHING)))
+            assertThatThrownBy(() -> service.isolated(key, () -> caller.run(() -> service.isolated(key, NOTHING))))
                     .isInstanceOf(BulkheadException.class);
         }
         assertThat(keys()).isLessThanOrEqualTo(1024);

@@ -59,7 +59,7 @@ class ProgramViewTest {
         Guard fetch =
                 Guard.of("fetch", policy(Retry.class), policy(Bulkhead.class).with(Bulkhead::value, 3));
         Guard store = Guard.of("store", policy(Retry.class), policy(RateLimit.class));
-        environment.call(() -> fetch.call(() -> fetch.call(() -> "")));
+        environment.call(() -> fetch.call(() -> "") + fetch.call(() -> ""));
         environment.call(() -> store.call(() -> ""));
         ProgramView program = environment.view();
         assertThat(program.methods()).extracting(GuardedView::method).containsExactly("fetch", "store");

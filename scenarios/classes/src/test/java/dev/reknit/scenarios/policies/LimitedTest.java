@@ -10,6 +10,7 @@ import dev.reknit.RateLimitException;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.scenarios.BeforeLoading;
 import dev.reknit.scenarios.Fault;
+import dev.reknit.scenarios.OtherCaller;
 import dev.reknit.scenarios.Script;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
@@ -26,8 +27,10 @@ class LimitedTest {
 
     @Test
     void oneAtATime_secondIsRejected(RecordedEvents events) throws Exception {
+        OtherCaller other = new OtherCaller();
         assertThat(limited.alone(() -> {
-                    assertThatThrownBy(() -> limited.alone(() -> 2)).isInstanceOf(BulkheadException.class);
+                    assertThatThrownBy(() -> other.call(() -> limited.alone(() -> 2)))
+                            .isInstanceOf(BulkheadException.class);
                     return 1;
                 }))
                 .isEqualTo(1);
@@ -38,8 +41,10 @@ class LimitedTest {
 
     @Test
     void permitsOfAMethod_areSharedByObjects() throws Exception {
+        OtherCaller other = new OtherCaller();
         assertThat(limited.alone(() -> {
-                    assertThatThrownBy(() -> new Limited().alone(() -> 2)).isInstanceOf(BulkheadException.class);
+                    assertThatThrownBy(() -> other.call(() -> new Limited().alone(() -> 2)))
+                            .isInstanceOf(BulkheadException.class);
                     return 1;
                 }))
                 .isEqualTo(1);
@@ -113,10 +118,12 @@ class LimitedTest {
 
     @Test
     void bothOnAStaticMethod_rateLimitIsAskedFirst() throws Exception {
-        assertThat(Limited.both(() -> Limited.both(() -> {
-                    assertThatThrownBy(() -> Limited.both(() -> 3)).isInstanceOf(BulkheadException.class);
+        OtherCaller other = new OtherCaller();
+        assertThat(Limited.both(() -> other.call(() -> Limited.both(() -> {
+                    assertThatThrownBy(() -> other.call(() -> Limited.both(() -> 3)))
+                            .isInstanceOf(BulkheadException.class);
                     return 2;
-                })))
+                }))))
                 .isEqualTo(2);
     }
 }

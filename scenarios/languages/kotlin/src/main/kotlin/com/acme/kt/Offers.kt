@@ -114,6 +114,14 @@ class Exclusive {
     }
 }
 
+@CircuitBreaker(name = "nested")
+@Bulkhead(name = "nested", value = 1, waitingTaskQueue = 0)
+class NestedOffers {
+    suspend fun outer(server: Server) = server.answer() + " and " + inner(server)
+
+    suspend fun inner(server: Server) = server.answer()
+}
+
 class Holder {
     @Timeout(600_000)
     @Locked(value = "holder", maxWait = 0)

@@ -51,7 +51,10 @@ class PoliciesTest {
     @Test
     void bulkhead_refuses() {
         Policies limited = policies(0);
-        assertThatThrownBy(() -> limited.alone(() -> limited.alone(() -> 1))).isInstanceOf(BulkheadException.class);
+        assertThatThrownBy(() -> limited.alone(() -> CompletableFuture.supplyAsync(
+                                () -> limited.alone(() -> 1), task -> new Thread(task).start())
+                        .join()))
+                .hasCauseInstanceOf(BulkheadException.class);
         assertThat(limited.alone(() -> 2)).isEqualTo(2);
     }
 

@@ -17,7 +17,10 @@ public final class BulkheadCheck implements Check {
     public void check(Subject subject, Problems problems) {
         AnnotationValues bulkhead = subject.annotation();
         BulkheadNumbers numbers = new BulkheadNumbers(
-                (int) bulkhead.number("value"), (int) bulkhead.number("waitingTaskQueue"), bulkhead.number("maxWait"));
+                (int) bulkhead.number("value"),
+                (int) bulkhead.number("waitingTaskQueue"),
+                bulkhead.number("maxWait"),
+                bulkhead.number("gracePeriod"));
         List<Violation> violations = numbers.violations();
         for (Violation each : violations) {
             problems.error(subject.declaration(), each);
@@ -58,5 +61,6 @@ public final class BulkheadCheck implements Check {
                     "has no effect with value = 1, the lowest possible limit; raise value, the upper bound");
         }
         Units.warn(declaration, problems, "maxWaitUnit", List.of("maxWait"));
+        Units.warn(declaration, problems, "gracePeriodUnit", List.of("gracePeriod"));
     }
 }

@@ -43,6 +43,10 @@ final class BulkheadCases {
         @Expect("error: @Bulkhead.maxWait = -1: is out of range; allowed: 0 or more")
         void maxWait() {}
 
+        @Bulkhead(gracePeriod = -1)
+        @Expect("error: @Bulkhead.gracePeriod = -1: is out of range; allowed: 0 or more")
+        void gracePeriod() {}
+
         @Bulkhead(value = -1, waitingTaskQueue = -1, maxWait = -1)
         @Expect({
             "error: @Bulkhead.value = -1: is out of range; allowed: 1 to 1000000",
@@ -83,6 +87,11 @@ final class BulkheadCases {
         @Expect("warning: @Bulkhead.maxWaitUnit = SECONDS: is the unit of the default maxWait = 0;"
                 + " write maxWait as well")
         void maxWaitUnit() {}
+
+        @Bulkhead(gracePeriodUnit = ChronoUnit.SECONDS)
+        @Expect("warning: @Bulkhead.gracePeriodUnit = SECONDS: is the unit of the default gracePeriod = 10000;"
+                + " write gracePeriod as well")
+        void gracePeriodUnit() {}
 
         @Bulkhead(value = 1, adaptive = true)
         @Expect("warning: @Bulkhead.adaptive = true: has no effect with value = 1, the lowest possible"

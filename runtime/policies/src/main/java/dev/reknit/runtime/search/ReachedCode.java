@@ -1,5 +1,7 @@
-package dev.reknit.runtime.client;
+package dev.reknit.runtime.search;
 
+import dev.reknit.runtime.client.Idempotency;
+import dev.reknit.runtime.client.RequestMethods;
 import dev.reknit.runtime.internal.ClassCode;
 import dev.reknit.runtime.internal.ClassCode.Kind;
 import dev.reknit.runtime.internal.ClassCode.Use;
@@ -21,7 +23,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -40,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  * @param staticFields the static fields that the code reads, which may hold clients
  * @param configuresClient whether the code sets how a client follows redirects
  */
-public record ReachedCode(
+record ReachedCode(
         Idempotency idempotency, List<Method> callbacks, List<Field> staticFields, boolean configuresClient) {
     /** Code that cannot be read. */
-    public static final ReachedCode UNKNOWN = new ReachedCode(Idempotency.UNKNOWN, List.of(), List.of(), false);
+    static final ReachedCode UNKNOWN = new ReachedCode(Idempotency.UNKNOWN, List.of(), List.of(), false);
 
     /**
      * The maximum number of methods to examine, which bounds the delay of the first retry. Code beyond this limit
@@ -75,11 +76,8 @@ public record ReachedCode(
     private record Known(
             Map<Method, ReachedCode> declared, Map<Method, ReachedCode> implemented, Map<Method, String> elsewhere) {}
 
-    /** Looks up the {@code @Idempotent} value of a method; null if it has none. */
-    public interface Declarations extends Function<Method, @Nullable Boolean> {}
-
     /** Examines the code of a method. */
-    public static ReachedCode of(Method method, Declarations declarations) {
+    static ReachedCode of(Method method, Declarations declarations) {
         return KNOWN.get(method.getDeclaringClass()).declared.computeIfAbsent(method, any -> {
             Walk walk = new Walk(method.getDeclaringClass(), declarations);
             walk.begin(method);
@@ -88,7 +86,7 @@ public record ReachedCode(
     }
 
     /** Examines the code by which an object, which may be a lambda, implements the method of an interface. */
-    public static ReachedCode of(Object target, Method method, Declarations declarations) {
+    static ReachedCode of(Object target, Method method, Declarations declarations) {
         Class<?> type = target.getClass();
         if (Proxy.isProxyClass(type)) {
             return UNKNOWN;
@@ -138,7 +136,7 @@ public record ReachedCode(
      * Adds the code with which the given objects implement the callbacks. An abstract callback that none of the objects
      * implements may send any request.
      */
-    public ReachedCode with(List<@Nullable Object> objects, Declarations declarations) {
+    ReachedCode with(List<@Nullable Object> objects, Declarations declarations) {
         ReachedCode all = this;
         for (Method callback : callbacks) {
             List<ReachedCode> given = objects.stream()
@@ -176,8 +174,13 @@ public record ReachedCode(
      * @param lazy whether the method returns a publisher, so that even its direct calls may do their work elsewhere
      * @return the name of the called method; empty if there is none
      */
-    public static String nonIdempotentElsewhere(Method method, boolean lazy, Declarations declarations) {
-        return KNOWN.get(method.getDeclaringClass()).elsewhere.computeIfAbsent(method, any -> {
+    static String nonIdempotentElsewhere(Method method, boolean lazy, Declarations declarations) {
+        Map<Method, String> known = KNOWN.get(method.getDeclaringClass()).elsewhere;
+        String found = known.get(method);
+        if (found != null) {
+            return found; // Without allocating the lambda below, since every failed attempt asks.
+        }
+        return known.computeIfAbsent(method, any -> {
             Walk walk = new Walk(method.getDeclaringClass(), declarations);
             walk.begin(method);
             List<Use> own = tasks(walk.ahead);
@@ -289,7 +292,7 @@ public record ReachedCode(
                             .anyMatch(each -> each.descriptor().equals(type)));
             return new ReachedCode(
                     found.and(held ? Idempotency.UNKNOWN : Idempotency.NO_REQUEST)
-                            .and(RequestMethods.ofUses(ofLibraries)),
+                            .and(RequestUses.of(ofLibraries)),
                     List.copyOf(callbacks),
                     List.copyOf(staticFields),
                     ofLibraries.stream().anyMatch(each -> each.name().equals("followRedirects")));

@@ -1,5 +1,6 @@
-package dev.reknit.runtime.client;
+package dev.reknit.runtime.search;
 
+import dev.reknit.runtime.client.Getter;
 import java.lang.reflect.Field;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
-package dev.reknit.runtime.client;
+package dev.reknit.runtime.search;
 
+import dev.reknit.runtime.client.Getter;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -23,18 +24,12 @@ import org.jspecify.annotations.Nullable;
  * settings are read. The nearest clients decide; if no client is found, nothing is proven. The same search shows
  * whether a response may have followed a redirect.
  */
-public final class FirstConnection {
+final class FirstConnection {
     /** The packages that forward each request only once. */
     private static final Pattern TRANSPARENT =
             Pattern.compile("(java|javax|jdk|sun|com\\.sun|kotlin|kotlinx|reactor\\.core|"
                     + "reactor\\.adapter|dev\\.reknit|org\\.aspectj|okhttp3|okio|retrofit2|"
                     + "org\\.springframework\\.(web|http|aop|cglib|util))\\..*");
-
-    /**
-     * The exceptions that are trusted because of their own contract: JDBC drivers report a reconnection by the SQL
-     * state, and gRPC has no redirects.
-     */
-    private static final Pattern TRUSTED = Pattern.compile("java\\.sql\\.SQLException|io\\.grpc\\.Status\\w*Exception");
 
     private static final Pattern SECOND_CONNECTION =
             Pattern.compile("followRedirect0?|parseHTTP(Header)?|writeRequests");
@@ -76,15 +71,12 @@ public final class FirstConnection {
      * @param callers classes of the application that made the call
      * @param self the object or pool member that was called; null for a static method
      */
-    public static boolean isProven(
+    static boolean isProven(
             List<Throwable> chain,
             List<Class<?>> callers,
             ReachedCode code,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        if (chain.stream().anyMatch(FirstConnection::isTrusted)) {
-            return true;
-        }
         List<StackTraceElement> frames = libraryFrames(chain, callers);
         if (chain.stream().allMatch(each -> each.getStackTrace().length == 0)
                 || !frames.stream().allMatch(FirstConnection::connectsOnce)) {
@@ -104,17 +96,12 @@ public final class FirstConnection {
      *
      * @param self the object or pool member that was called; null for a static method
      */
-    public static boolean followsNoRedirects(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments) {
+    static boolean followsNoRedirects(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments) {
         try {
             return !code.configuresClient() && from(code, self, arguments).noneRedirects();
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
             return false;
         }
-    }
-
-    private static boolean isTrusted(Throwable failure) {
-        return Stream.<Class<?>>iterate(failure.getClass(), each -> each != null, Class::getSuperclass)
-                .anyMatch(each -> TRUSTED.matcher(each.getName()).matches());
     }
 
     private static List<StackTraceElement> libraryFrames(List<Throwable> chain, List<Class<?>> callers) {

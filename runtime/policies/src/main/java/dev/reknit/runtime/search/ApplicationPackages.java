@@ -1,4 +1,4 @@
-package dev.reknit.runtime.client;
+package dev.reknit.runtime.search;
 
 import java.util.List;
 import java.util.Set;

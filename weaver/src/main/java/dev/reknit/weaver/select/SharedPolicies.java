@@ -1,0 +1,80 @@
+package dev.reknit.weaver.select;
+
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Detects methods of a class that call each other and share a circuit breaker, a bulkhead or a rate limit. A breaker or
+ * bulkhead from one class-level annotation is exempt, as a retry is in {@link Multiplied}: the runtime applies it once.
+ */
+final class SharedPolicies {
+    private SharedPolicies() {}
+
+    /** Returns a warning for each method and policy whose state a called method shares. */
+    static List<Problem> warnings(ClassModel type, List<MethodPlan> methods, ClassIndex index) {
+        Problems problems = new Problems();
+        for (MethodPlan outer : methods) {
+            for (Applied own : outer.applied()) {
+                String consequence = consequence(own.guard());
+                List<MethodPlan> called = consequence.isEmpty() || !isShared(own.values())
+                        ? List.of()
+                        : OwnCalls.nearest(type, outer.method(), sharing(own, outer, methods));
+                if (!called.isEmpty()) {
+                    problems.warning(
+                            new Subject(type, outer.method(), null, own.values(), index),
+                            "calls " + called.get(0).method().display() + ", which shares its " + consequence
+                                    + "; annotate only one of them");
+                }
+            }
+        }
+        return problems.all();
+    }
+
+    private static String consequence(PolicyAnnotation policy) {
+        return switch (policy) {
+            case CIRCUIT_BREAKER ->
+                "breaker: the inner call belongs to the outer one, and only the outer outcome counts";
+            case BULKHEAD -> "bulkhead: the inner call belongs to the outer one, and takes no permit";
+            case RATE_LIMIT -> "rate limit: one call takes permits twice, and can be rejected halfway";
+            default -> "";
+        };
+    }
+
+    private static boolean isShared(AnnotationValues values) {
+        return !name(values).isEmpty() || values.constant("scope").equals("CLASS");
+    }
+
+    /** Returns the other methods that share the state of a policy, by name and descriptor. */
+    private static Map<String, MethodPlan> sharing(Applied own, MethodPlan outer, List<MethodPlan> methods) {
+        Map<String, MethodPlan> found = new HashMap<>();
+        for (MethodPlan each : methods) {
+            Applied other = each.applied(own.guard());
+            if (each != outer
+                    && other != null
+                    && isShared(other.values())
+                    && name(other.values()).equals(name(own.values()))
+                    && !isAppliedOnce(own, other)) {
+                found.put(OwnCalls.key(each.method()), each);
+            }
+        }
+        return found;
+    }
+
+    private static boolean isAppliedOnce(Applied outer, Applied inner) {
+        return outer.guard() != PolicyAnnotation.RATE_LIMIT
+                && outer.source() == Applied.Source.CLASS
+                && inner.source() == Applied.Source.CLASS
+                && outer.values().equals(inner.values());
+    }
+
+    private static String name(AnnotationValues values) {
+        return values.text("name").strip();
+    }
+}

@@ -1,0 +1,342 @@
+package dev.reknit.weaver.select;
+
+import dev.reknit.runtime.client.Idempotency;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.Declarations;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns where the annotations do not show whether a call is repeated. That is the case for a method or pool with
+ * {@code HttpFailures} that has neither {@code @Idempotent} nor a request that the runtime can read, and for an
+ * undeclared method with a repeating policy that calls a method which may forbid the repetition.
+ */
+final class UndeclaredIdempotency {
+    private static final Type HTTP_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/HttpFailures");
+    private static final String PROBE = "Ldev/reknit/Probe;";
+    private static final String DECLARE =
+            "add @Idempotent if executing the request twice is safe, as for a GET, and otherwise @Idempotent(false)";
+
+    private final ClassPlan plan;
+    private final ClassModel type;
+    private final ClassIndex index;
+    private final Configured configured;
+    private final Problems problems = new Problems();
+    private @Nullable CodeUses code;
+
+    /**
+     * The qualifiers that apply to a method.
+     *
+     * @param idempotent null if there is none; likewise {@code classify}
+     * @param isConfigured whether a setting declares the idempotency
+     */
+    private record Qualifiers(
+            @Nullable AnnotationModel idempotent, @Nullable AnnotationModel classify, boolean isConfigured) {
+        boolean isDeclared() {
+            return idempotent != null || isConfigured;
+        }
+
+        boolean isDeclaredNotIdempotent() {
+            return idempotent != null
+                    && !isConfigured
+                    && Boolean.FALSE.equals(idempotent.values().get("value"));
+        }
+
+        /** Returns whether the HTTP method of each call decides on its idempotency. */
+        boolean dependsOnRequest() {
+            return !isDeclared()
+                    && classify != null
+                    && classify.values().get("value") instanceof List<?> classifiers
+                    && classifiers.contains(HTTP_FAILURES);
+        }
+    }
+
+    private UndeclaredIdempotency(ClassPlan plan, ClassIndex index, Configured configured) {
+        this.plan = plan;
+        this.type = plan.type();
+        this.index = index;
+        this.configured = configured;
+    }
+
+    /** Returns the warnings for the methods and pools of a class. */
+    static List<Problem> warnings(ClassPlan plan, ClassIndex index, Configured configured) {
+        UndeclaredIdempotency check = new UndeclaredIdempotency(plan, index, configured);
+        for (MethodPlan each : plan.methods()) {
+            check.checkRequest(each);
+            check.checkCalls(each);
+        }
+        for (ClassPlan.FieldPlan each : plan.fields()) {
+            check.checkPool(each);
+        }
+        return check.problems.all();
+    }
+
+    private void checkRequest(MethodPlan method) {
+        Applied classify = method.applied(PolicyAnnotation.CLASSIFY);
+        if (classify != null && needsSearch(method.method(), of(method))) {
+            problems.warning(
+                    WeaveCode.IDEMPOTENCY_UNDECLARED,
+                    subject(method, classify.values()),
+                    "has no request among its arguments or in its result, so a search of its code would decide whether"
+                            + " a call is repeated; " + DECLARE);
+        }
+    }
+
+    private void checkPool(ClassPlan.FieldPlan pool) {
+        ClassModel face = interfaceOf(pool.field());
+        if (face == null) {
+            return;
+        }
+        List<String> undeclared = new ArrayList<>();
+        for (MethodModel each : methods(face)) {
+            if (each.annotation(PROBE).isEmpty() && needsSearch(each, of(pool.field(), face, each))) {
+                undeclared.add(each.display());
+            }
+        }
+        if (!undeclared.isEmpty()) {
+            problems.warning(
+                    WeaveCode.IDEMPOTENCY_UNDECLARED,
+                    new Subject(type, null, pool.field(), pool.applied().values(), index),
+                    "cannot read the request of " + String.join(", ", undeclared)
+                            + ", so a search of the members' code would decide whether a call fails over; on each such"
+                            + " method, or on the field, " + DECLARE);
+        }
+    }
+
+    private boolean needsSearch(MethodModel method, Qualifiers qualifiers) {
+        return qualifiers.dependsOnRequest()
+                && Requests.ofAnnotations(method, index) == Idempotency.NO_REQUEST
+                && !Requests.areInSignature(method, index);
+    }
+
+    private void checkCalls(MethodPlan method) {
+        Applied repeating = repeating(method);
+        String inner = repeating == null || of(method).isDeclared() ? null : markingCallee(method.method());
+        if (repeating != null && inner != null) {
+            problems.warning(
+                    WeaveCode.REPEAT_MAY_BE_WITHHELD,
+                    subject(method, repeating.values()),
+                    "calls " + inner + ", which may not be idempotent; once such a call has started, this"
+                            + " method is not repeated; add @Idempotent to either method if executing it twice is"
+                            + " safe, or move that call out of this method");
+        }
+    }
+
+    private static @Nullable Applied repeating(MethodPlan method) {
+        for (Applied each : method.applied()) {
+            boolean repeats = switch (each.guard()) {
+                case RETRY -> each.values().number("maxRetries") != 0;
+                case HEDGE, REDUNDANT -> true;
+                default -> false;
+            };
+            if (repeats) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns a method that may mark its callers as not to be repeated, and that the given method calls directly or
+     * through the methods and lambdas of its class; null if there is none.
+     */
+    private @Nullable String markingCallee(MethodModel caller) {
+        CodeUses uses = code == null ? new CodeUses(index) : code;
+        code = uses;
+        Use first = new Use(false, type.name(), caller.name(), caller.descriptor());
+        Set<Use> seen = new HashSet<>(Set.of(first));
+        Set<String> fields = new HashSet<>();
+        List<Use> foreign = new ArrayList<>();
+        Deque<Use> ahead = new ArrayDeque<>(List.of(first));
+        for (Use next = ahead.poll(); next != null; next = ahead.poll()) {
+            for (Use each : uses.of(next)) {
+                boolean own = each.owner().equals(type.name());
+                if (!seen.add(each)) {
+                    continue;
+                }
+                if (each.isField()) {
+                    fields.add(each.owner() + "." + each.name());
+                } else if (own && type.method(each.name(), each.descriptor()).isPresent()) {
+                    MethodPlan guarded = guarded(each);
+                    if (guarded != null && marks(guarded.method(), of(guarded))) {
+                        return guarded.method().display();
+                    }
+                    ahead.add(each);
+                } else if (!each.name().equals("<init>") && !each.owner().startsWith("[")) {
+                    foreign.add(each);
+                }
+            }
+        }
+        for (Use each : foreign) {
+            String marking = marking(each, fields);
+            if (marking != null) {
+                return marking;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable MethodPlan guarded(Use call) {
+        for (MethodPlan each : plan.methods()) {
+            if (each.hasAttempts() && OwnCalls.key(each.method()).equals(call.member())) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns the name of a method of another class if a call of it may mark its callers; otherwise null.
+     *
+     * @param fields the fields that the calling code reads, each with its owner
+     */
+    private @Nullable String marking(Use call, Set<String> fields) {
+        List<FieldModel> pools = new ArrayList<>();
+        for (ClassPlan.FieldPlan each : plan.fields()) {
+            if (fields.contains(type.name() + "." + each.field().name())
+                    && each.field().descriptor().equals("L" + call.owner() + ";")) {
+                pools.add(each.field());
+            }
+        }
+        ClassModel owner = pools.isEmpty() && RawClassFile.isPlatform(call.owner())
+                ? null
+                : index.find(call.owner()).orElse(null);
+        if (owner == null) {
+            return null;
+        }
+        for (ClassModel declaring : withSupertypes(owner)) {
+            MethodModel method =
+                    declaring.method(call.name(), call.descriptor()).orElse(null);
+            if (method != null) {
+                boolean marks =
+                        pools.isEmpty() && marks(method, of(declaring, method)) && mayBeGuarded(declaring, method);
+                for (FieldModel each : pools) {
+                    marks |= marks(method, of(each, owner, method));
+                }
+                return marks ? owner.simpleName() + "." + method.display() : null;
+            }
+        }
+        return null;
+    }
+
+    private boolean marks(MethodModel method, Qualifiers qualifiers) {
+        return qualifiers.isDeclaredNotIdempotent()
+                || (qualifiers.dependsOnRequest() && Requests.ofAnnotations(method, index) != Idempotency.IDEMPOTENT);
+    }
+
+    /** Returns whether calls of a method reach the runtime. A pool or a proxy may guard a method of an interface. */
+    private boolean mayBeGuarded(ClassModel owner, MethodModel method) {
+        Declarations declarations = new Declarations(owner, index);
+        for (PolicyAnnotation each : PolicyAnnotation.values()) {
+            if (each.tier() == PolicyAnnotation.Tier.ATTEMPTS
+                    && declarations.find(method, each.descriptor()).isPresent()) {
+                return true;
+            }
+        }
+        return owner.isInterface()
+                || method.annotation(PolicyAnnotation.IDEMPOTENT.descriptor()).isPresent();
+    }
+
+    private Qualifiers of(MethodPlan method) {
+        Applied idempotent = method.applied(PolicyAnnotation.IDEMPOTENT);
+        Applied classify = method.applied(PolicyAnnotation.CLASSIFY);
+        return new Qualifiers(
+                idempotent == null ? null : idempotent.values().written(),
+                classify == null ? null : classify.values().written(),
+                configured.declaresIdempotency(type, method.method().name()));
+    }
+
+    private Qualifiers of(ClassModel owner, MethodModel method) {
+        return new Qualifiers(
+                annotation(find(owner, method, PolicyAnnotation.IDEMPOTENT)),
+                annotation(find(owner, method, PolicyAnnotation.CLASSIFY)),
+                configured.declaresIdempotency(owner, method.name()));
+    }
+
+    private Qualifiers of(FieldModel pool, ClassModel face, MethodModel method) {
+        return new Qualifiers(
+                ofPool(pool, face, method, PolicyAnnotation.IDEMPOTENT),
+                ofPool(pool, face, method, PolicyAnnotation.CLASSIFY),
+                configured.declaresIdempotency(type, pool.name())
+                        || configured.declaresIdempotency(face, method.name()));
+    }
+
+    /** Finds a qualifier on the interface's method, the field, the interface or the field's class, in that order. */
+    private @Nullable AnnotationModel ofPool(
+            FieldModel pool, ClassModel face, MethodModel method, PolicyAnnotation qualifier) {
+        Declarations.Found found = find(face, method, qualifier);
+        if (found != null && found.on() != null) {
+            return found.annotation();
+        }
+        return pool.annotation(qualifier.descriptor())
+                .orElse(annotation(
+                        found != null ? found : new Declarations(type, index).onClass(qualifier.descriptor())));
+    }
+
+    private Declarations.@Nullable Found find(ClassModel owner, MethodModel method, PolicyAnnotation qualifier) {
+        Declarations declarations = new Declarations(owner, index);
+        return declarations.find(method, qualifier.descriptor()).orElse(declarations.onClass(qualifier.descriptor()));
+    }
+
+    private static @Nullable AnnotationModel annotation(Declarations.@Nullable Found found) {
+        return found == null ? null : found.annotation();
+    }
+
+    private @Nullable ClassModel interfaceOf(FieldModel pool) {
+        return index.find(Type.getType(pool.descriptor()).getInternalName()).orElse(null);
+    }
+
+    /** Returns the instance methods that an interface declares or inherits from other interfaces. */
+    private List<MethodModel> methods(ClassModel face) {
+        List<MethodModel> found = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
+        for (ClassModel each : withSupertypes(face)) {
+            for (MethodModel method : each.isInterface() ? each.methods() : List.<MethodModel>of()) {
+                if (!method.isStatic() && !method.has(Opcodes.ACC_PRIVATE) && seen.add(OwnCalls.key(method))) {
+                    found.add(method);
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Returns a type and its supertypes, without the supertypes from the platform, which have no annotations. */
+    private List<ClassModel> withSupertypes(ClassModel of) {
+        List<ClassModel> all = new ArrayList<>(List.of(of));
+        Set<String> seen = new HashSet<>(Set.of(of.name()));
+        for (int i = 0; i < all.size(); i++) {
+            for (String each : all.get(i).supertypes()) {
+                ClassModel found = seen.add(each) && !RawClassFile.isPlatform(each)
+                        ? index.find(each).orElse(null)
+                        : null;
+                if (found != null) {
+                    all.add(found);
+                }
+            }
+        }
+        return all;
+    }
+
+    private Subject subject(MethodPlan method, AnnotationValues values) {
+        return new Subject(type, method.method(), null, values, index);
+    }
+}
