@@ -13,15 +13,19 @@ import feign.Feign;
 import feign.FeignException;
 import feign.RequestLine;
 import feign.Response;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DayOfWeek;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -45,6 +49,10 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
     interface Payments {
         @RequestLine("POST /charges?api_key=" + SECRET)
         String charge(String body);
+    }
+
+    static final class NotFound extends NoSuchElementException {
+        private static final long serialVersionUID = 1;
     }
 
     record Party(Map<DayOfWeek, Set<String>> guests) {}
@@ -146,11 +154,57 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
             try {
                 return ship();
             } catch (NullPointerException missing) {
-                throw new IllegalArgumentException("no address", missing);
+                throw new IllegalArgumentException("no address");
             }
         };
         assertThatThrownBy(this::run).hasMessage("no address");
         assertThat(script.calls).containsExactly("act", "revert unknown");
+    }
+
+    @Test
+    public void bugThatAHandlerHasWrapped_blocks_andItsStepIsRepeated() {
+        script.code = () -> {
+            try {
+                return ship();
+            } catch (RuntimeException any) {
+                throw new IllegalStateException("order failed", any);
+            }
+        };
+        WorkflowRun run = start(this::run);
+        assertThat(run.state()).isEqualTo(RunState.BLOCKED);
+        address.set("here");
+        run.retry();
+        assertThat(run.await(HOUR)).isEqualTo("here");
+    }
+
+    @Test
+    public void ownSubclass_translatedInputErrorAndTimeout_failTheRun() {
+        List<Callable<Object>> bodies = List.of(
+                () -> {
+                    throw new NotFound();
+                },
+                () -> {
+                    throw new IllegalArgumentException("no amount", new NumberFormatException());
+                },
+                () -> {
+                    Optional<String> answer = Workflows.receive("answer", String.class, Duration.ZERO);
+                    return Workflows.patched("trim") ? answer.orElseThrow().trim() : answer.orElseThrow();
+                });
+        for (Callable<Object> each : bodies) {
+            script.code = each;
+            assertThat(start(() -> script.run("k" + bodies.indexOf(each), 1)).state())
+                    .isEqualTo(RunState.FAILED);
+        }
+    }
+
+    @Test
+    public void patch_isTakenByARunThatABugHasBlockedBeforeIt() {
+        script.code = () -> script.pay("a").substring(99);
+        start(this::run);
+        time.advance(HOUR);
+        script.code = () -> script.pay("a") + (Workflows.patched("fix") ? script.pay("b") : "");
+        redeploy();
+        assertThat(find("script", "k").await(Duration.ZERO)).isEqualTo("paid apaid b");
     }
 
     @Test
@@ -167,6 +221,7 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
         };
         WorkflowRun run = start(this::run);
         assertThat(script.calls).containsExactly("act", "pay alarm", "pay cleanup");
+        assertThat(run.reason()).contains("after which the body has called pay");
         address.set("here ");
         AtomicBoolean crashed = new AtomicBoolean();
         Hooks.LISTENERS.add((name, key, index, durable) -> {
@@ -247,6 +302,7 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
         script.code = () -> (Workflows.patched("screening") ? script.pay("screen") : "") + script.pay("charge");
 
         assertThat(run()).isEqualTo("paid charge");
+        assertThat(events.withCode(WorkflowCode.WORKFLOW_PATCH_SKIPPED)).hasSize(1);
         assertThat(script.keys).hasSize(1);
     }
 
@@ -300,6 +356,54 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
         assertThatThrownBy(((Set<?>) office.invite("fixed", Set.of(1, 2)))::clear)
                 .isInstanceOf(UnsupportedOperationException.class);
         assertThat(events.withCode(WorkflowCode.WORKFLOW_ORDER_NOT_RECORDED)).isEmpty();
+    }
+
+    /** The test changes the order as another process would. */
+    @Test
+    public void completedLoopOverATableWithoutOrder_replaysInAnyOrder_withItsKeysTimesAndCompensation() {
+        List<String> order = new ArrayList<>(List.of("ann", "bob", "cy", "dee"));
+        script.code = () -> {
+            Set<String> guests = ((Copying) script.act(() -> new Copying(Set.copyOf(order)))).guests();
+            order.stream()
+                    .filter(guests::contains)
+                    .forEach(each -> assertThat(script.pay(each)).isEqualTo("paid " + each));
+            Script.twice(UUID.randomUUID().hashCode());
+            Workflows.sleep(HOUR);
+            throw new IOException("cancelled party");
+        };
+        WorkflowRun run = start(this::run);
+        Set<String> keys = Set.copyOf(script.keys);
+        Collections.rotate(order, 1);
+
+        assertThatThrownBy(() -> run.await(HOUR)).hasMessage("cancelled party");
+
+        assertThat(script.calls.subList(1, 9))
+                .containsExactly(
+                        "pay ann",
+                        "pay bob",
+                        "pay cy",
+                        "pay dee",
+                        "refund paid dee",
+                        "refund paid cy",
+                        "refund paid bob",
+                        "refund paid ann");
+        assertThat(script.keys).isEqualTo(keys);
+    }
+
+    @Test
+    public void otherOrderOfSteps_blocksARunWhoseValuesAreAllOrdered() {
+        List<String> order = new ArrayList<>(List.of("ann", "bob"));
+        script.code = () -> {
+            script.act(() -> Set.of("a", "b"));
+            order.forEach(script::pay);
+            Workflows.sleep(HOUR);
+            return null;
+        };
+        WorkflowRun run = start(this::run);
+        Collections.reverse(order);
+        time.advance(HOUR);
+
+        assertThat(run.reason()).contains("pay with other arguments");
     }
 
     @Test

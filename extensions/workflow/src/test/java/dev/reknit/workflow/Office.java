@@ -5,6 +5,7 @@ import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
+import dev.reknit.runtime.Environment;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,6 +84,15 @@ final class Office {
         if (outages-- > 0) {
             throw new IOException("no flight");
         }
+    }
+
+    @Workflow(name = "poll")
+    @Step
+    @dev.reknit.Timeout(60_000)
+    @Retry(maxRetries = 1, delay = 1000, jitter = 0)
+    void poll(@Key String id) throws InterruptedException {
+        calls.add("poll");
+        Environment.current().clock().sleep(MONTH.toNanos());
     }
 
     @Workflow(name = "review")

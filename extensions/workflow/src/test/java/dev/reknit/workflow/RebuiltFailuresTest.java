@@ -104,11 +104,37 @@ class RebuiltFailuresTest extends FolderFixture {
         final List<Detail> details = List.of(new Detail());
     }
 
-    static final class SelfWriting extends Exception {
+    static final class Resolving extends Exception {
+        static final Resolving ZERO = new Resolving(0);
+
+        final int code;
+
+        Resolving(int code) {
+            this.code = code;
+        }
+
+        private Object readResolve() {
+            return code == 0 ? ZERO : this;
+        }
+    }
+
+    static final class External extends Exception implements java.io.Externalizable {
+        public External() {
+            super("outer", new IOException("cause"));
+        }
+
+        @Override
+        public void writeExternal(java.io.ObjectOutput out) {}
+
+        @Override
+        public void readExternal(java.io.ObjectInput in) {}
+    }
+
+    static final class SelfWriting extends SQLException {
         int code = 7;
 
         SelfWriting() {
-            super("own");
+            super("own", "23505");
         }
 
         private void writeObject(ObjectOutputStream out) throws IOException {
@@ -251,7 +277,11 @@ class RebuiltFailuresTest extends FolderFixture {
         assertThat(recorded(new SelfWriting()))
                 .isInstanceOf(SelfWriting.class)
                 .hasMessage("own")
-                .hasFieldOrPropertyWithValue("code", 7);
+                .hasFieldOrPropertyWithValue("code", 7)
+                .hasFieldOrPropertyWithValue("SQLState", "23505");
+        assertThat(recorded(new Resolving(1))).hasFieldOrPropertyWithValue("code", 1);
+        assertThat(Resolving.ZERO.code).isZero();
+        assertThat(recorded(new External())).isInstanceOf(External.class).hasRootCauseMessage("cause");
         assertThat(recorded(new java.util.InvalidPropertiesFormatException("bad")))
                 .isInstanceOf(java.util.InvalidPropertiesFormatException.class)
                 .hasMessage("bad");
@@ -302,6 +332,28 @@ class RebuiltFailuresTest extends FolderFixture {
         Path folder = Files.createDirectory(root.resolve(version));
         Javac.compile(Files.writeString(folder.resolve(name + ".java"), source), System.getProperty("java.class.path"));
         return new URLClassLoader(new URL[] {folder.toUri().toURL()});
+    }
+
+    @Test
+    void urlAndAddress_areKeptWithoutCredentials() throws Exception {
+        java.net.InetAddress address = java.net.InetAddress.getByAddress("shop", new byte[] {127, 0, 0, 1});
+        List<Object> places =
+                List.of(java.net.URI.create("http://ann:secret@localhost/a").toURL(), address);
+
+        assertThat(((Holding) recorded(new Holding(places))).value)
+                .hasToString("[http://ann:***@localhost/a, shop/127.0.0.1]");
+    }
+
+    @Test
+    void anonymousException_keepsItsCapturedVariables() throws Exception {
+        String user = String.valueOf(keys.get());
+        Exception anonymous = new Exception() {
+            @Override
+            public String getMessage() {
+                return "for " + user;
+            }
+        };
+        assertThat(recorded(anonymous)).hasMessage("for " + user);
     }
 
     @Test

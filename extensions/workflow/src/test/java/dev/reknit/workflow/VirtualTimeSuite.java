@@ -7,10 +7,13 @@ import dev.reknit.runtime.event.Events;
 import dev.reknit.workflow.RunProgress.Activity;
 import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -98,7 +101,8 @@ public abstract class VirtualTimeSuite extends VirtualTimeFixture {
         WorkflowRun run = Workflows.start(() -> script.nap("k"));
         settle();
         assertThat(run.progress().activity()).isEqualTo(Activity.SLEEPING);
-        while (!run.state().hasEnded()) {
+        for (int stops = 0; !run.state().hasEnded(); stops++) {
+            assertThat(stops).as("stops for the first checkpoints of the store").isLessThan(20);
             assertThat(time.advanceToNext()).isTrue();
         }
         assertThat(time.now()).isEqualTo(Duration.ofHours(1));
@@ -121,6 +125,42 @@ public abstract class VirtualTimeSuite extends VirtualTimeFixture {
                 .containsExactly(Activity.EXECUTING, "act");
         time.advance(Duration.ofSeconds(1));
         assertThat(run.state()).isEqualTo(RunState.DONE);
+    }
+
+    @Test
+    public void timeoutOfAStep_firesInVirtualTime() {
+        WorkflowRun run = Workflows.start(() -> office.poll("k"));
+        time.advance(Duration.ofSeconds(61));
+        assertThat(office.calls).hasSize(2);
+        assertThatThrownBy(() -> run.await(Duration.ofHours(1))).isInstanceOf(dev.reknit.TimeoutException.class);
+        assertThat(time.now()).isEqualTo(Duration.ofSeconds(121));
+    }
+
+    @Test
+    public void idleProcess_rarelyCountsALargeStore() {
+        settle();
+        Script.commit(() -> IntStream.range(0, 2000).forEach(i -> queue("k" + i)));
+        time.advance(Duration.ofSeconds(10));
+        assertThat(queuedByMeter()).isEqualTo(2000);
+        queue("one more");
+
+        time.advance(Duration.ofSeconds(20));
+        assertThat(queuedByMeter()).isEqualTo(2000);
+        time.advance(Duration.ofSeconds(10));
+        assertThat(queuedByMeter()).isEqualTo(2001);
+    }
+
+    private void queue(String key) {
+        store.begin(
+                new StoredRun("elsewhere", key, UUID.randomUUID(), 1, RunState.WAITING, 0, 0, 1000, 0, 0, false, ""),
+                new StoredRecord(0, 0, StoredRecord.Kind.START, "", 0, 0, "", new byte[0]));
+    }
+
+    private long queuedByMeter() {
+        return environment.metrics().meters().stream()
+                .filter(each -> each.toString().contains("elsewhere"))
+                .mapToLong(each -> each.value())
+                .sum();
     }
 
     @Test

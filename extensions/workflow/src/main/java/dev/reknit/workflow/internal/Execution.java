@@ -7,6 +7,8 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -51,6 +53,11 @@ final class Execution {
 
     /** The exceptions that steps have thrown into the body, with their records. */
     private final Map<Throwable, StoredRecord> delivered = new IdentityHashMap<>(2);
+
+    /** The outcomes of the steps, from the first that has thrown a programming error. */
+    private final List<StoredRecord> sinceBug = new ArrayList<>();
+
+    private final ReceivedValues received = new ReceivedValues();
 
     private Replay history = new Replay(List.of());
     private @Nullable BodyClock clock;
@@ -118,8 +125,11 @@ final class Execution {
             }
             history = new Replay(start != null ? List.of(start) : stored(() -> engine.store.history(run)));
             checkProgress();
-            if (isRetried() && !cancelled && history.blockingStep() > 0) {
-                history = history.followedBy(append(record(history.blockingStep(), Kind.RETRY, "", 0, null, EMPTY)));
+            StoredRecord block = history.lastBlock();
+            if (block != null && block.position() == 0) {
+                patches.continueAfter(block);
+            } else if (block != null && isRetried() && !cancelled) {
+                history = history.followedBy(append(record(block.position(), Kind.RETRY, "", 0, null, EMPTY)));
             }
             return end(body());
         } catch (Halt stop) {
@@ -157,8 +167,13 @@ final class Execution {
         Throwable cause = stop.getCause();
         boolean blocked = stop.state == RunState.BLOCKED;
         boolean isNews = blocked && history.sameBlock(stop.reason) == null;
+        StoredRecord last = history.lastBlock();
+        boolean isRecorded = isNews
+                || (blocked
+                        && last != null
+                        && (last.attempt() != patches.markOfBlock() || last.position() != blockingStep));
         // A fenced owner may have read the records of its successor.
-        boolean owned = engine.release(run, isNews ? withBlockRecord(stop) : stop);
+        boolean owned = engine.release(run, isRecorded ? withBlockRecord(stop) : stop);
         if (owned && (isNews || (blocked && isRetried()))) {
             engine.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), cause);
         }
@@ -181,8 +196,13 @@ final class Execution {
             return stop;
         }
         Throwable cause = stop.getCause();
-        StoredRecord record =
-                record(blockingStep, Kind.BLOCK, stop.reason, 0, cause, cause == null ? EMPTY : report(cause));
+        StoredRecord record = record(
+                blockingStep,
+                Kind.BLOCK,
+                stop.reason,
+                patches.markOfBlock(),
+                cause,
+                cause == null ? EMPTY : report(cause));
         return new Halt(stop.state, stop.due, stop.reason, cause, record);
     }
 
@@ -214,6 +234,7 @@ final class Execution {
             throw misfit("its arguments cannot be read", unreadable);
         }
         clock = new BodyClock(engine.store, history, (byte[]) start[0], start.length < Served.START_PARTS);
+        noteReceived(workflow.values, history.start(), 0);
         entering = true;
         clock.enter(0, history.start().time(), run.epoch() <= 1);
         try {
@@ -265,7 +286,11 @@ final class Execution {
         }
         compensate();
         String reason = failure.getClass().getName();
-        finish(RunState.FAILED, reason, failure, Failures.encode(failure, workflow.values));
+        finish(
+                RunState.FAILED,
+                reason,
+                failure,
+                Failures.encode(failure, workflow.values, workflow.method.getDeclaringClass()));
         if (background) {
             engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
         }
@@ -286,7 +311,17 @@ final class Execution {
         StoredRecord ofStep = origin(failure);
         if (ofStep != null) {
             blockingStep = ofStep.position();
-            throw block("the step " + ofStep.name() + " has thrown a programming error", failure);
+            List<String> later = sinceBug.stream()
+                    .dropWhile(each -> each.index() != ofStep.index())
+                    .skip(1)
+                    .map(StoredRecord::name)
+                    .distinct()
+                    .toList();
+            String warning = later.isEmpty()
+                    ? ""
+                    : ", after which the body has called " + String.join(", ", later)
+                            + "; a retry does not reverse that";
+            throw block("the step " + ofStep.name() + " has thrown a programming error" + warning, failure);
         }
         if (!(hasTimedOut && failure instanceof NoSuchElementException)) {
             throw misfit("its body has thrown a programming error", failure);
@@ -313,7 +348,11 @@ final class Execution {
 
     private void compensate() throws Throwable {
         undoing = true;
-        for (Undo each : undos) {
+        List<Undo> newestFirst = new ArrayList<>(undos);
+        if (history.isReordered()) { // The steps have happened in the order of their positions.
+            newestFirst.sort(Comparator.comparingInt(Undo::position).reversed());
+        }
+        for (Undo each : newestFirst) {
             position = -each.position();
             Operation.of(each.method()).invoke(each.self(), each.arguments().toArray());
         }
@@ -334,7 +373,7 @@ final class Execution {
             engine.store.release(run, state, now() + keep, reason, last);
             return last;
         }));
-        waits.reportUnread();
+        waits.reportUnread(history.records());
     }
 
     /** Returns true for the engine's own call of the workflow method. */
@@ -349,7 +388,10 @@ final class Execution {
         if (failure != null) {
             delivered.put(failure, outcome);
         }
-        Objects.requireNonNull(clock).enter(position, outcome.time(), false);
+        if (!sinceBug.isEmpty() || (failure != null && ProgrammingErrors.includes(failure))) {
+            sinceBug.add(outcome);
+        }
+        Objects.requireNonNull(clock).enter(history.placeOf(position), outcome.time(), false);
     }
 
     void continueAfterWait(long end) {
@@ -378,10 +420,28 @@ final class Execution {
         CURRENT.set(this);
     }
 
+    /** Notes that the body receives the value at an offset in the payload of a record. */
+    void noteReceived(Values encoding, StoredRecord record, int from) {
+        if (!history.isOver()) {
+            received.add(encoding, record, from);
+        }
+    }
+
+    /** Finds the records of a call that comes out of turn, if a value of the run has no fixed order. */
+    void allowOtherOrder(String name, Fingerprint arguments) {
+        if (!undoing && history.expectsOtherStep(name, arguments) && received.hasUnorderedTable()) {
+            history.bringForward(name, arguments);
+        }
+    }
+
     /** Returns the outcome of a call of a step from before an operator's retry; null if there is none. */
     @Nullable
     StoredRecord takeSetAside(String name, Fingerprint arguments) {
         return undoing ? null : history.takeSetAside(name, arguments);
+    }
+
+    int position() {
+        return position;
     }
 
     int nextPosition() {
@@ -423,10 +483,13 @@ final class Execution {
     private Halt mismatch(String found) {
         StoredRecord record = Objects.requireNonNull(history.peek());
         if (record.kind() != Kind.PATCH) {
+            String remedy = received.hasUnorderedTable()
+                    ? "; a set or map of the run has another order in each process, so a restart may help. If the code has changed, restore it"
+                    : "; restore the old code, and put the change under Workflows.patched or into another version";
             return misfit(
                     Halt.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches "
                             + found
-                            + "; restore the old code, and put the change under Workflows.patched or into another version",
+                            + remedy,
                     null);
         }
         String problem = Halt.MISMATCH + "the " + record.name() + ", which the code lacks; deploy code that has it";

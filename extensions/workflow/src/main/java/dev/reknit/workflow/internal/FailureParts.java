@@ -28,6 +28,8 @@ final class FailureParts {
     static final String VALUE = "value";
     static final String TRACE = "trace";
     static final String CLASS = "class";
+    static final String URL = "url";
+    static final String ADDRESS = "address";
     static final String ARRAY = "array";
 
     /** The classes in which the elements or entries of other collections and maps are restored, by kind of node. */
@@ -56,6 +58,7 @@ final class FailureParts {
 
     private static boolean isDeclaredByApplication(Field field) {
         return !JdkFields.isPlatform(field.getDeclaringClass())
+                && (!field.isSynthetic() || field.getName().startsWith("val$")) // a captured variable
                 && !field.getName().startsWith("reknit$");
     }
 

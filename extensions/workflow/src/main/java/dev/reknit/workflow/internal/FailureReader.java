@@ -11,6 +11,9 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
+import java.net.InetAddress;
+import java.net.MalformedURLException;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -53,6 +56,9 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
             case FailureParts.VALUE -> values.decode((byte[]) node[1], 0);
             case FailureParts.TRACE -> trace((byte[]) node[1]);
             case FailureParts.CLASS -> load((String) node[1]).orElse(null);
+            case FailureParts.URL -> url((String) node[1]);
+            case FailureParts.ADDRESS ->
+                InetAddress.getByAddress(node[1].equals("") ? null : (String) node[1], (byte[]) node[2]);
             case FailureParts.OBJECT -> {
                 Class<?> type = resolve((String) node[1], declared::stream);
                 if (!FailureParts.isAllowed(type, declared)) {
@@ -142,6 +148,14 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
             return made;
         } catch (RuntimeException incomplete) {
             return null; // The hash code of a key depends on a value that was left out.
+        }
+    }
+
+    private static @Nullable URL url(String text) {
+        try {
+            return new URL(text);
+        } catch (MalformedURLException unknownProtocol) {
+            return null;
         }
     }
 

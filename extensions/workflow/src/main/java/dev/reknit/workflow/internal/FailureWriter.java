@@ -5,6 +5,7 @@ import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.state.CapturableTypes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -12,6 +13,8 @@ import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.InetAddress;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,6 +44,9 @@ final class FailureWriter {
 
     private final Values ofStep;
 
+    /** The top-level packages of the step. */
+    private final String application;
+
     /** The objects between the exception and the current value. A reference to one of them becomes null. */
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -49,13 +55,15 @@ final class FailureWriter {
     private int bytesLeft = MAX_BYTES;
     private int traceBytesLeft = MAX_TRACE_BYTES;
 
-    private FailureWriter(Values ofStep) {
+    private FailureWriter(Values ofStep, Class<?> owner) {
+        application = CapturableTypes.packagesOf(owner.getName(), '.');
         this.ofStep = ofStep;
         values = ofStep;
     }
 
-    static Object tree(Throwable failure, Values values) {
-        return Objects.requireNonNull(new FailureWriter(values).node(failure, Object.class, Set.of()));
+    /** Returns the tree of an exception that a step or workflow of the class {@code owner} has thrown. */
+    static Object tree(Throwable failure, Values values, Class<?> owner) {
+        return Objects.requireNonNull(new FailureWriter(values, owner).node(failure, Object.class, Set.of()));
     }
 
     /** Returns the node for a value that a variable of the given type holds; null if the value is left out. */
@@ -78,6 +86,16 @@ final class FailureWriter {
             }
             if (value instanceof Class<?> type) {
                 return isNamed(type) ? new Object[] {FailureParts.CLASS, type.getName()} : null;
+            }
+            if (value instanceof URL url) {
+                String text = Credentials.mask(url.toString());
+                return fits(text.length()) ? new Object[] {FailureParts.URL, text} : null;
+            }
+            if (value instanceof InetAddress address) {
+                String text = address.toString(); // Unlike getHostName, this makes no lookup.
+                return new Object[] {
+                    FailureParts.ADDRESS, text.substring(0, text.lastIndexOf('/')), address.getAddress()
+                };
             }
             byte[] bytes = encoded(value);
             if (bytes != null) {
@@ -143,7 +161,7 @@ final class FailureWriter {
     /** Returns the value in the encoding of durable state; null if it cannot be written or read in that encoding. */
     private byte @Nullable [] encoded(Object value) {
         try {
-            byte[] bytes = values.encode(value, each -> Credentials.remove(checkTransients(each)));
+            byte[] bytes = values.encode(value, each -> Credentials.remove(checkLibraryObject(each)));
             values.decode(bytes, 0);
             return bytes;
         } catch (RuntimeException | LinkageError unsupported) {
@@ -152,14 +170,22 @@ final class FailureWriter {
     }
 
     /**
-     * Rejects a library object whose transient fields durable state treats differently: it saves them if the class is not
-     * serializable, and otherwise drops even the parts of the message.
+     * Rejects the objects that durable state would save as those of a library, but that must be taken apart. An unwoven
+     * class of the application counts as a library only until a checkpointed class is loaded, so another process might not
+     * read it. And durable state saves transient fields if the class is not serializable, and otherwise drops even the
+     * parts of the message.
      */
-    private Object checkTransients(Object object) {
+    private Object checkLibraryObject(Object object) {
         boolean isPlain =
                 !(object instanceof Collection<?> || object instanceof Map<?, ?> || object instanceof Saveable)
                         && !object.getClass().isArray()
                         && StateTypes.codecOf(object.getClass()) == null;
+        if (isPlain
+                && !(object instanceof Record)
+                && CapturableTypes.isLibrary(object.getClass())
+                && CapturableTypes.packagesOf(object.getClass().getName(), '.').equals(application)) {
+            throw new IllegalArgumentException("a class of the application that is not woven");
+        }
         for (Field each : isPlain ? FailureParts.fields(object.getClass()).values() : List.<Field>of()) {
             Object value = Modifier.isTransient(each.getModifiers()) ? Instances.get(each, object) : null;
             if (value != null && (!(object instanceof Serializable) || isInMessage(value))) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
     private Failures() {}
 
-    static byte[] encode(Throwable failure, Values values) {
-        return FailureReport.of(failure, true).encode(Values.PLAIN.encode(FailureWriter.tree(failure, values)));
+    static byte[] encode(Throwable failure, Values values, Class<?> owner) {
+        return FailureReport.of(failure, true).encode(Values.PLAIN.encode(FailureWriter.tree(failure, values, owner)));
     }
 
     /**
@@ -46,7 +46,7 @@ final class Failures {
 
     /** Returns the accessible instance fields of a class and its superclasses outside of the JDK. */
     static List<Field> fields(Class<?> type) {
-        return fields(type, each -> !Modifier.isTransient(each.getModifiers()));
+        return fields(type, each -> !Modifier.isTransient(each.getModifiers()) && !each.isSynthetic());
     }
 
     /** Returns the accessible instance fields of a class and its superclasses that match a filter. */
@@ -55,10 +55,8 @@ final class Failures {
         for (Class<?> each = type; each != null && !each.getName().startsWith("java."); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers())
-                        && !field.isSynthetic()
-                        && filter.test(field)
-                        && field.trySetAccessible()) {
+                if (!Modifier.isStatic(field.getModifiers()) && filter.test(field) && field.trySetAccessible()) {
+
                     fields.add(field);
                 }
             }

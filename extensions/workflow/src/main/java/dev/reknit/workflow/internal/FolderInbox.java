@@ -28,7 +28,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
                 () -> !store.staging.replaces(id)
                         && (joins
                                 ? store.read(shard, locked -> locked.hasLetter(id, message.id()))
-                                : shard.read(() -> shard.hasLetter(id, message.id()))));
+                                : FolderRunStore.readHere(shard, locked -> locked.hasLetter(id, message.id()))));
         if (!isNew) {
             return Delivery.DUPLICATE;
         }

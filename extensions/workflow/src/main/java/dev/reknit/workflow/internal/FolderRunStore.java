@@ -5,6 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
@@ -15,12 +16,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -98,7 +101,29 @@ public final class FolderRunStore implements RunStore {
 
     <T> T change(RunShard shard, Function<RunShard, T> work) {
         staging.insertUpTo(shard.number);
-        return shard.change(() -> work.apply(shard));
+        AtomicReference<T> result = new AtomicReference<>();
+        shard.change(() -> {
+            T value = work.apply(shard);
+            unlogged(() -> result.set(value));
+        });
+        return Objects.requireNonNull(result.get());
+    }
+
+    /** Reads a shard on this thread. A transaction keeps the shard locked until its commit. */
+    static <T> T readHere(RunShard shard, Function<RunShard, T> work) {
+        AtomicReference<T> result = new AtomicReference<>();
+        shard.read(() -> unlogged(() -> result.set(work.apply(shard))));
+        return Objects.requireNonNull(result.get());
+    }
+
+    /** Runs work that changes no shard. A write to any other object would count as a change, and cause a checkpoint. */
+    private static void unlogged(Runnable work) {
+        UndoLog paused = UndoLog.pause();
+        try {
+            work.run();
+        } finally {
+            UndoLog.resume(paused);
+        }
     }
 
     /**
@@ -107,7 +132,7 @@ public final class FolderRunStore implements RunStore {
      */
     <T> T read(RunShard shard, Function<RunShard, T> work) {
         if (AtomicUnit.current() == null || InstanceLock.of(shard).isHeldByCurrentThread()) {
-            return shard.read(() -> work.apply(shard));
+            return readHere(shard, work);
         }
         try {
             return IoThread.await(IoThread.begin(() -> {
@@ -224,8 +249,10 @@ public final class FolderRunStore implements RunStore {
         StoredRun run = start.run();
         RunShard shard = shard(run.key());
         String id = id(run);
-        Supplier<@Nullable StoredRun> existing =
-                Engines.inOwnTransaction() ? () -> find(run.name(), run.key()) : () -> shard.read(() -> shard.get(id));
+        Supplier<@Nullable StoredRun> existing = Engines.inOwnTransaction()
+                ? () -> find(run.name(), run.key())
+                : () -> readHere(shard, locked -> Optional.ofNullable(locked.get(id)))
+                        .orElse(null);
         StoredRun found = staging.start(id, shard.number, start, existing);
         if (found.cancelled()
                 && !found.state().hasEnded()

@@ -5,13 +5,16 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.Externalizable;
 import java.io.IOException;
+import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.ObjectStreamConstants;
 import java.io.ObjectStreamField;
 import java.io.StreamCorruptedException;
+import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,6 +40,9 @@ final class JdkFields implements ObjectStreamConstants {
 
     static final String TRACE = "Throwable.stackTrace";
     static final String SUPPRESSED = "Throwable.suppressedExceptions";
+
+    /** The name of a class descriptor that follows the fields of the JDK's classes. Its annotation is the exception. */
+    private static final String END = Object.class.getName();
 
     private JdkFields() {}
 
@@ -65,6 +71,9 @@ final class JdkFields implements ObjectStreamConstants {
     static Map<String, @Nullable Object> of(Throwable failure) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         try {
+            if (failure instanceof Externalizable) {
+                throw new StreamCorruptedException("the class writes no fields");
+            }
             Capture capture = new Capture(failure, new ByteArrayOutputStream());
             for (ObjectStreamClass level : levels(failure.getClass())) {
                 for (ObjectStreamField each : level.getFields()) {
@@ -77,27 +86,37 @@ final class JdkFields implements ObjectStreamConstants {
             }
         } catch (IOException ownFormat) {
             fields.putIfAbsent(MESSAGE, FailureReport.message(failure));
+            fields.putIfAbsent(CAUSE, failure.getCause());
+            fields.putIfAbsent(TRACE, failure.getStackTrace());
+            fields.putIfAbsent(SUPPRESSED, List.of(failure.getSuppressed()));
         }
         return fields;
     }
 
-    /** Creates an exception without running its constructors. Its other fields are null, 0 or false. */
+    /**
+     * Creates an exception whose other fields are null, 0 or false. No constructor runs, and no {@code readObject} outside
+     * of the JDK, which would see those fields. The result of a {@code readResolve} is ignored.
+     */
     static Throwable create(Class<? extends Throwable> type, Map<String, @Nullable Object> fields)
-            throws ReflectiveOperationException {
+            throws ReflectiveOperationException, IOException {
+        List<Object> references = new ArrayList<>();
+        Input input = new Input(type, stream(type, fields, references), references);
         try {
-            List<Object> references = new ArrayList<>();
-            Object made = new Input(type, stream(type, fields, references), references).readObject();
-            if (type.isInstance(made)) {
-                return type.cast(made);
-            }
-        } catch (IOException | RuntimeException ownFormat) {
-            // The class reads a serialized form of its own, or jdk.serialFilter rejects it.
+            input.readObject();
+        } catch (IOException | RuntimeException stopped) {
+            // Without an instance, the class is externalizable, or a class of the JDK refuses deserialization.
+        }
+        if (input.made != null) {
+            return input.made;
         }
         Throwable made =
                 (Throwable) Instances.allocator(type, Throwable.class.getConstructor(String.class, Throwable.class))
                         .newInstance(fields.get(MESSAGE), fields.get(CAUSE));
         if (fields.get(TRACE) instanceof StackTraceElement[] trace) {
             made.setStackTrace(trace);
+        }
+        if (fields.get(SUPPRESSED) instanceof List<?> suppressed) {
+            suppressed.forEach(each -> made.addSuppressed((Throwable) each));
         }
         return made;
     }
@@ -110,9 +129,9 @@ final class JdkFields implements ObjectStreamConstants {
         out.writeShort(STREAM_VERSION);
         out.writeByte(TC_OBJECT);
         List<ObjectStreamClass> levels = levels(type);
-        int handles = isPlatform(type) ? 0 : describe(ObjectStreamClass.lookup(type), List.of(), out);
+        int handles = isPlatform(type) ? 0 : describe(ObjectStreamClass.lookup(type), List.of(), false, out);
         for (int i = levels.size() - 1; i >= 0; i--) {
-            handles += describe(levels.get(i), List.of(levels.get(i).getFields()), out);
+            handles += describe(levels.get(i), List.of(levels.get(i).getFields()), i == levels.size() - 1, out);
         }
         out.writeByte(TC_NULL);
         for (ObjectStreamClass level : levels) {
@@ -133,17 +152,26 @@ final class JdkFields implements ObjectStreamConstants {
                 }
             }
         }
+        out.writeByte(TC_CLASSDESC);
+        out.writeUTF(END);
+        out.writeLong(0);
+        out.writeByte(0);
+        out.writeShort(0);
+        out.writeByte(TC_REFERENCE);
+        out.writeInt(baseWireHandle + handles);
+        out.write(new byte[] {TC_ENDBLOCKDATA, TC_NULL, TC_ENDBLOCKDATA}); // no superclass, and no further data
         return bytes.toByteArray();
     }
 
     /** Writes the descriptor of a class, and returns the number of handles that it takes. */
-    private static int describe(ObjectStreamClass level, List<ObjectStreamField> fields, DataOutputStream out)
+    private static int describe(
+            ObjectStreamClass level, List<ObjectStreamField> fields, boolean hasEnd, DataOutputStream out)
             throws IOException {
         int handles = 1;
         out.writeByte(TC_CLASSDESC);
         out.writeUTF(level.getName());
         out.writeLong(level.getSerialVersionUID());
-        out.writeByte(SC_SERIALIZABLE);
+        out.writeByte(hasEnd ? SC_SERIALIZABLE | SC_WRITE_METHOD : SC_SERIALIZABLE);
         out.writeShort(fields.size());
         for (ObjectStreamField each : fields) {
             out.writeByte(each.getTypeCode());
@@ -257,19 +285,39 @@ final class JdkFields implements ObjectStreamConstants {
         }
     }
 
+    /** Returns whether a class outside of the JDK would take part in the deserialization of an exception. */
+    private static boolean readsItself(Class<?> type) {
+        return Stream.<Class<?>>iterate(type, each -> !isPlatform(each), Class::getSuperclass)
+                .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                .filter(each -> Modifier.isPrivate(each.getModifiers()) && !Modifier.isStatic(each.getModifiers()))
+                .anyMatch(each ->
+                        each.getName().equals("readObject") || each.getName().equals("readObjectNoData"));
+    }
+
     private static final class Input extends ObjectInputStream {
         private final Class<?> type;
         private final List<Object> references;
+
+        @Nullable
+        Throwable made;
 
         Input(Class<?> type, byte[] stream, List<Object> references) throws IOException {
             super(new ByteArrayInputStream(stream));
             this.type = type;
             this.references = references;
             enableResolveObject(true);
+            setObjectInputFilter(any -> ObjectInputFilter.Status.ALLOWED); // The stream has no stored bytes.
         }
 
         @Override
-        protected Class<?> resolveClass(ObjectStreamClass level) throws ClassNotFoundException {
+        protected Class<?> resolveClass(ObjectStreamClass level) throws IOException, ClassNotFoundException {
+            if (level.getName().equals(END)) {
+                made = (Throwable) readObject();
+                // Deserialization assigns the fields at once if a subclass reads itself, and otherwise at its end.
+                if (readsItself(type)) {
+                    throw new IOException("the fields of the JDK's classes are complete");
+                }
+            }
             return Class.forName(level.getName(), false, type.getClassLoader());
         }
 

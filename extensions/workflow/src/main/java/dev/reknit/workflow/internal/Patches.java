@@ -21,6 +21,11 @@ final class Patches {
     /** Begins the reason of a run that was released between two steps. */
     private static final String BETWEEN_STEPS = "between steps";
 
+    /** Begins the reason of a run that was released while a step may have been in progress. */
+    private static final String IN_STEP = "in a step";
+
+    private static final int BLOCKED_BETWEEN_STEPS = -1;
+
     /** Precedes, in the reason of a run, the time since which no process has had the code for its patch. */
     private static final String HANDED_OVER = "; handed over since ";
 
@@ -33,8 +38,24 @@ final class Patches {
 
     Patches(Execution execution, StoredRun run) {
         this.execution = execution;
-        // A second claim since the release shows that an owner has died.
-        betweenSteps = run.epoch() <= 1 || (run.claims() <= 1 && run.reason().startsWith(BETWEEN_STEPS));
+        betweenSteps = run.epoch() <= 1 || (isFirstClaim(run) && run.reason().startsWith(BETWEEN_STEPS));
+    }
+
+    /** Returns false if an owner has died since the run was released. */
+    private static boolean isFirstClaim(StoredRun run) {
+        return run.claims() <= 1;
+    }
+
+    /** Takes over from the record with which the run was blocked, unless it has been executed since. */
+    void continueAfter(StoredRecord block) {
+        betweenSteps |= block.attempt() == BLOCKED_BETWEEN_STEPS
+                && isFirstClaim(execution.run)
+                && !execution.run.reason().startsWith(IN_STEP);
+    }
+
+    /** Returns the attempt number for a record that blocks the run. */
+    int markOfBlock() {
+        return betweenSteps ? BLOCKED_BETWEEN_STEPS : 0;
     }
 
     /** Implements {@link dev.reknit.workflow.Workflows#patched(String, boolean)}. */
@@ -46,8 +67,15 @@ final class Patches {
         }
         String name = PREFIX + patch;
         boolean taken = execution.isLive() ? enabled && betweenSteps : execution.isNext(Kind.PATCH, name);
+        if (enabled && !taken && execution.isLive()) {
+            execution.checkLive();
+            execution.engine.environment.publish(
+                    WorkflowCode.WORKFLOW_PATCH_SKIPPED.with(execution.run.name(), execution.run.key(), patch));
+        }
         if (taken) {
+            int before = execution.position();
             int position = execution.nextPosition();
+            execution.waits.carryTimeout(before, position);
             StoredRecord record = execution.replay(position, name, null);
             if (record == null) {
                 record = execution.append(execution.record(position, Kind.PATCH, name, 0, null, new byte[0]));
@@ -68,7 +96,7 @@ final class Patches {
      * @param unwritten the record that is written with the release
      */
     String reason(@Nullable StoredRecord unwritten) {
-        return betweenSteps || (unwritten != null && isProgress(unwritten)) ? BETWEEN_STEPS : "";
+        return betweenSteps || (unwritten != null && isProgress(unwritten)) ? BETWEEN_STEPS : IN_STEP;
     }
 
     /** Returns whether a record shows that no step is in progress. */

@@ -24,18 +24,9 @@ final class ProgrammingErrors {
             TypeNotPresentException.class,
             EnumConstantNotPresentException.class);
 
-    private static final int MAX_WRAPPERS = 20;
+    private static final int MAX_CAUSES = 20;
 
     private ProgrammingErrors() {}
-
-    /** Returns the exception that a future, a proxy or reflection has wrapped, or else the exception itself. */
-    static Throwable unwrap(Throwable failure) {
-        Throwable inner = failure;
-        for (int depth = 0; depth < MAX_WRAPPERS && isWrapper(inner) && inner.getCause() != null; depth++) {
-            inner = inner.getCause();
-        }
-        return inner;
-    }
 
     private static boolean isWrapper(Throwable failure) {
         return failure instanceof CompletionException
@@ -44,9 +35,31 @@ final class ProgrammingErrors {
                 || failure instanceof UndeclaredThrowableException;
     }
 
-    /** Returns whether an exception indicates such a bug. */
+    /**
+     * Returns whether an exception indicates such a bug. Code catches most of these types on purpose, and throws another
+     * exception in their place. The first two remain bugs in any wrapper.
+     */
     static boolean includes(Throwable thrown) {
-        Throwable failure = unwrap(thrown);
+        boolean isWrappedOnPurpose = false;
+        Throwable each = thrown;
+        for (int depth = 0; each != null && depth < MAX_CAUSES; depth++, each = each.getCause()) {
+            if (isListed(each)
+                    && (!isWrappedOnPurpose
+                            || each instanceof NullPointerException
+                            || each instanceof ClassCastException)) {
+                return true;
+            }
+            isWrappedOnPurpose |= !isWrapper(each);
+        }
+        return false;
+    }
+
+    /** An application throws its own subclass of these types on purpose. */
+    private static boolean isListed(Throwable failure) {
+        if (!JdkFields.isPlatform(failure.getClass())
+                && !failure.getClass().getPackageName().equals("kotlin")) {
+            return false;
+        }
         return TYPES.stream().anyMatch(each -> each.isInstance(failure))
                 || failure.getClass().getName().equals("java.lang.MatchException");
     }

@@ -2,8 +2,11 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,9 @@ final class Replay {
 
     /** The outcomes of the steps that were set aside and have not been called again, by position. */
     private final Map<Integer, StoredRecord> setAside = new TreeMap<>();
+
+    /** For each step that {@link #bringForward} has moved, the position whose place it has taken. */
+    private final Map<Integer, Integer> places = new HashMap<>();
 
     private int next = 1;
     private int size;
@@ -61,10 +67,16 @@ final class Replay {
         return new Replay(Stream.concat(all.stream(), Stream.of(record)).toList());
     }
 
-    /** Returns the position of the step whose programming error has blocked the run; otherwise 0. */
-    int blockingStep() {
-        StoredRecord last = all.isEmpty() ? null : all.get(all.size() - 1);
-        return last != null && last.kind() == Kind.BLOCK ? last.position() : 0;
+    /** Returns all records of earlier executions. */
+    List<StoredRecord> records() {
+        return all;
+    }
+
+    /** Returns the last record if it has blocked the run, and this execution has appended none; otherwise null. */
+    @Nullable
+    StoredRecord lastBlock() {
+        StoredRecord last = all.isEmpty() || size > all.size() ? null : all.get(all.size() - 1);
+        return last != null && last.kind() == Kind.BLOCK ? last : null;
     }
 
     /** Returns the position of the body's next call: the recorded one, or else one that no record has. */
@@ -80,10 +92,63 @@ final class Replay {
             return null;
         }
         return setAside.values().stream()
-                .filter(each -> each.name().equals(name) && arguments.matches(each.payload()))
+                .filter(each -> isOfCall(each, name, arguments))
                 .findFirst()
                 .map(each -> setAside.remove(each.position()))
                 .orElse(null);
+    }
+
+    /** Returns whether the next record is that of a step, but not of the given call. */
+    boolean expectsOtherStep(String name, Fingerprint arguments) {
+        StoredRecord record = peek();
+        return record != null && isOfStep(record) && !isOfCall(record, name, arguments);
+    }
+
+    /**
+     * Lets the records of a call change places with those of the next step, if the call has an outcome before the next
+     * wait. Records of the clock stay where they are.
+     */
+    void bringForward(String name, Fingerprint arguments) {
+        for (int i = next;
+                i < stored.size() && (isOfStep(stored.get(i)) || stored.get(i).kind() == Kind.CLOCK);
+                i++) {
+            if (isOutcome(stored.get(i)) && isOfCall(stored.get(i), name, arguments)) {
+                swap(Objects.requireNonNull(peek()).position(), stored.get(i).position(), stored.subList(next, i + 1));
+                return;
+            }
+        }
+    }
+
+    private void swap(int first, int last, List<StoredRecord> range) {
+        List<StoredRecord> swapped = new ArrayList<>();
+        range.stream().filter(each -> isOfStep(each) && each.position() == last).forEach(swapped::add);
+        range.stream()
+                .filter(each -> !isOfStep(each) || (each.position() != first && each.position() != last))
+                .forEach(swapped::add);
+        range.stream()
+                .filter(each -> isOfStep(each) && each.position() == first)
+                .forEach(swapped::add);
+        Collections.copy(range, swapped);
+        int place = placeOf(first);
+        places.put(first, placeOf(last));
+        places.put(last, place);
+    }
+
+    /** Returns the position that determines the body's time and randomness after the call with a position. */
+    int placeOf(int position) {
+        return places.getOrDefault(position, position);
+    }
+
+    boolean isReordered() {
+        return !places.isEmpty();
+    }
+
+    private static boolean isOfStep(StoredRecord record) {
+        return record.position() > 0 && (isOutcome(record) || record.kind() == Kind.ATTEMPT);
+    }
+
+    private static boolean isOfCall(StoredRecord record, String name, Fingerprint arguments) {
+        return record.name().equals(name) && arguments.matches(record.payload());
     }
 
     /** Returns the names of the steps that have returned, in their order. */

@@ -199,7 +199,12 @@ final class RunHandle implements WorkflowRun {
     private void awaitSimulated(Simulation simulation, long nanos) {
         BooleanSupplier isOver = () -> isStopped() || !current().isActive();
         try {
-            boolean unused = isOver.getAsBoolean() || simulation.await(nanos, isOver) || simulation.await(0, isOver);
+            if (!isOver.getAsBoolean() && !simulation.await(nanos, isOver) && !simulation.await(0, isOver)) {
+                throw new WorkflowException(
+                        "The run " + key() + " of " + name() + " has not ended within " + Duration.ofNanos(nanos)
+                                + " of virtual time. Send its messages first, or wait longer",
+                        null);
+            }
         } catch (InterruptedException interrupt) {
             Thread.currentThread().interrupt();
             throw unfinished(run, RunState.RUNNING, "", interrupt);

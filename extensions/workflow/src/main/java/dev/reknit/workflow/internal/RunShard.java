@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,17 +107,18 @@ final class RunShard implements StoreChoice {
 
     /**
      * Makes changes that commit together, with the surrounding transaction if there is one. The work does not get the
-     * shard as an argument, because passing it to unwoven code would copy all of its runs.
+     * shard as an argument, because passing it to unwoven code would copy all of its runs. It
+     * returns no result, because a result would be watched for changes, with a timer, although all are immutable.
      */
     @Atomic
-    <T extends @Nullable Object> T change(Supplier<T> work) {
-        return work.get();
+    void change(Runnable work) {
+        work.run();
     }
 
     /** Reads committed state. */
     @Checkpointed
-    <T extends @Nullable Object> T read(Supplier<T> work) {
-        return work.get();
+    void read(Runnable work) {
+        work.run();
     }
 
     @Nullable

@@ -40,7 +40,7 @@ final class RunViews {
                 record.kind().name(),
                 record.name(),
                 record.time(),
-                record.attempt(),
+                Math.max(0, record.attempt()),
                 record.error());
     }
 

@@ -56,6 +56,7 @@ final class StepCall implements DurableAttempts {
         this.self = self;
         this.arguments = arguments;
         fingerprint = Fingerprint.of(arguments);
+        execution.allowOtherOrder(operation.stepName(), fingerprint);
         setAside = execution.takeSetAside(operation.stepName(), fingerprint);
         position = execution.nextPosition(setAside);
         try {
@@ -288,7 +289,10 @@ final class StepCall implements DurableAttempts {
                 if (position < 0) {
                     throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
                 }
-                outcome = execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
+                outcome = execution.append(record(
+                        Kind.FAILURE,
+                        failure,
+                        Failures.encode(failure, operation.values, operation.method.getDeclaringClass())));
             }
             if (!fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.warned.add(operation)) {
                 Environment.current()
@@ -348,6 +352,7 @@ final class StepCall implements DurableAttempts {
             registerUndo(decode(record));
         }
         if (record.kind() != Kind.FAILURE) {
+            execution.noteReceived(operation.values, record, Fingerprint.BYTES);
             execution.continueAfterStep(record, null);
             return value;
         }

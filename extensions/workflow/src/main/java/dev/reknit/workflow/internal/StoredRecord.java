@@ -7,7 +7,7 @@ package dev.reknit.workflow.internal;
  * @param position the number of the step or wait, from 1; negated for its compensation; otherwise 0
  * @param name of the step
  * @param time epoch milliseconds by the store's clock
- * @param attempt the number of the attempt, from 1; 0 if none applies
+ * @param attempt the number of the attempt, from 1; 0 if none applies; -1 if the run was blocked between two steps
  * @param error the class of the exception, or an empty string
  * @param payload application data, opaque to stores
  * @hidden Internal; not part of the API.

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,26 +72,26 @@ final class Values {
         }
         TableOrder order = new TableOrder(declaresUnlinked);
         byte[] bytes = write(value, each -> order.apply(substitute.apply(each)));
-        if (order.isDoubtful() && !reportedOrder) {
-            checkOrder(bytes);
+        if (order.isDoubtful() && !reportedOrder && hasUnorderedTable(bytes, 0)) {
+            reportedOrder = true;
+            String names = declared.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
+            Environment.current().publish(WorkflowCode.WORKFLOW_ORDER_NOT_RECORDED.with(names));
         }
         return bytes;
     }
 
-    /** Reports the first table of a copy whose order cannot be restored, such as one that a record has copied. */
-    private void checkOrder(byte[] bytes) {
+    /** Returns whether a copy of a value has a table whose order differs between processes. */
+    boolean hasUnorderedTable(byte[] bytes, int from) {
+        AtomicBoolean found = new AtomicBoolean();
         try {
-            write(Objects.requireNonNull(decode(bytes, 0)), each -> {
-                if (!reportedOrder && TableOrder.isUnordered(each)) {
-                    reportedOrder = true;
-                    String types = declared.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
-                    Environment.current().publish(WorkflowCode.WORKFLOW_ORDER_NOT_RECORDED.with(types));
-                }
+            write(Objects.requireNonNull(decode(bytes, from)), each -> {
+                found.compareAndSet(false, TableOrder.isUnordered(each));
                 return each;
             });
         } catch (RuntimeException unreadable) {
-            // Whoever decodes the value reports this failure.
+            // The caller that needs the value reports this failure.
         }
+        return found.get();
     }
 
     private byte[] write(Object value, UnaryOperator<Object> substitute) {

@@ -97,6 +97,7 @@ final class Waits {
         if (record.kind() == Kind.MESSAGE) {
             received.add(Objects.requireNonNull(messageId(record.payload())));
             value = decode(record, type, values);
+            execution.noteReceived(values, record, ID_BYTES);
         } else {
             timedOut = position;
         }
@@ -111,15 +112,22 @@ final class Waits {
     }
 
     /** Reports the messages that the run has not received. For use after its end. */
-    void reportUnread() {
+    void reportUnread(List<StoredRecord> history) {
         StoredRun run = execution.run;
         try {
-            List<Message> sent = execution.engine.store.inbox().list(run.name(), run.key());
+            // The history also has the messages that an operator's retry has set aside.
+            List<Message> sent =
+                    UnreadMessages.among(execution.engine.store.inbox().list(run.name(), run.key()), history);
             UnreadMessages.reportEnded(
                     sent.stream().filter(each -> !received.contains(each.id())).toList(), execution.engine.environment);
         } catch (RuntimeException outage) {
             execution.engine.report(outage); // The messages are reported when the run expires.
         }
+    }
+
+    /** Lets a timeout that has just happened also count as the latest event after a patch. */
+    void carryTimeout(int from, int to) {
+        timedOut = timedOut == from ? to : timedOut;
     }
 
     boolean hasTimedOutAt(int position) {

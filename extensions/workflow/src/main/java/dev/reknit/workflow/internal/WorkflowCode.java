@@ -52,6 +52,11 @@ public enum WorkflowCode implements Condition {
             "unread messages have expired",
             "workflow key name messages",
             "handle them by hand, and check their key and name"),
+    WORKFLOW_PATCH_SKIPPED(
+            Severity.WARN,
+            "run skips a patch, because it was interrupted where older code may have begun a step",
+            "workflow key patch",
+            "check whether this run needs the change"),
     WORKFLOW_REPLAYED_OFTEN(
             Severity.WARN,
             "run approaches the limit of resumptions",

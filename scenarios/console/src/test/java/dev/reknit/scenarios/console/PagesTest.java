@@ -213,6 +213,7 @@ class PagesTest {
                                     "in label since",
                                     "process " + shop.process().pid());
                 });
+                browser.submit("search", "preorder-2").click("preorder-2").shows("1 message is unread", "gift wrap");
                 browser.click("Methods")
                         .shows("Checkout.transfer")
                         .lacks("RunShard")
