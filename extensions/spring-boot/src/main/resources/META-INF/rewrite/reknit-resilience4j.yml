@@ -136,5 +136,5 @@ recipeList:
       caseSensitive: true
       find: |-
         (?x) (?<![\w.]) (?:java\.util\.concurrent\.)? TimeoutException (?= \s*\.\s*class\b | \s*\| | \s+\w+\s*[),] )
-        | (?<=instanceof\s) (?:java\.util\.concurrent\.)? TimeoutException \b
+        | (?<=instanceof\s|case\s) (?:java\.util\.concurrent\.)? TimeoutException \b
       replace: 'ReviewTimeoutException'

@@ -96,7 +96,8 @@ recipeList:
         (?x) \bbackoff\s*=\s* @Backoff\s*\(\s*
         (?! [^)]* \bdelay\s*=\s* 0[lL]?\b )
         (?: (?=[^)]*\bmultiplier\b) | (?![^)]*\bmaxDelay\b) )
-        (?! (?=[^)]*\bdelay\s*=\s*([\w.]++)) [^)]* \bmaxDelay\s*=\s* \1\b )
+        (?! (?=[^)]*\bdelay\s*=\s*([\w.]+?)[lL]?\s*[,)]) [^)]* \bmaxDelay\s*=\s* \1[lL]?\b )
+        (?! (?![^)]*\bdelay\b) [^)]* \bmaxDelay\s*=\s* 1_?000[lL]?\b )
         ( (?: (?:delay|multiplier|maxDelay) \s*=\s* [^,()"=]+? (?:,\s*|(?=\s*\))) )++ ) \s*\) (?=[^⟦⊣]*⊣)
       replace: '$2'
   - org.openrewrite.text.FindAndReplace:

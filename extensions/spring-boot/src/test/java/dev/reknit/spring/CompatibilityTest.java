@@ -9,11 +9,20 @@ import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.Configured;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
+import dev.reknit.TimeoutException;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +30,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
@@ -125,6 +136,47 @@ class CompatibilityTest {
             }
             assertThatThrownBy(() -> bank.guarded(() -> {})).isInstanceOf(CircuitBreakerOpenException.class);
         });
+    }
+
+    @Test
+    void reknitProperties_turnsItOnToo(@TempDir Path folder) throws IOException {
+        Files.writeString(folder.resolve("reknit.properties"), "reknit/compatibility = resilience4j");
+        try (var loader = new URLClassLoader(new URL[] {folder.toUri().toURL()}, Bank.class.getClassLoader())) {
+            plain.withClassLoader(loader)
+                    .withPropertyValues(INSTANCE + "maxAttempts=2", INSTANCE + "waitDuration=0")
+                    .run(context -> assertThat(attempts(context.getBean(Bank.class)::named))
+                            .isEqualTo(2));
+        }
+    }
+
+    @Test
+    void breakerOfSpringCloud_takesTheInstancesOfItsId() {
+        migrated.withConfiguration(AutoConfigurations.of(ReknitCloudAutoConfiguration.class))
+                .withPropertyValues(
+                        "resilience4j.circuitbreaker.instances.stock.slidingWindowSize=1",
+                        "resilience4j.timelimiter.instances.slow.timeoutDuration=10ms")
+                .run(context -> {
+                    var factory = context.getBean(ReknitCircuitBreakerFactory.class);
+                    CompletableFuture<Object> reply = new CompletableFuture<>();
+
+                    assertThat(factory.create("slow").run(reply::join, failure -> failure))
+                            .isInstanceOf(TimeoutException.class);
+                    reply.complete("late");
+                    factory.create("stock").run(() -> Integer.parseInt("busy"), failure -> 0);
+                    assertThat(factory.create("stock").run(reply::join, failure -> failure))
+                            .isInstanceOf(CircuitBreakerOpenException.class);
+                });
+    }
+
+    @Test
+    void refresh_appliesAndIsLogged(CapturedOutput log) {
+        migrated.run(context -> {
+            TestPropertyValues.of(INSTANCE + "maxAttempts=7").applyTo(context.getEnvironment());
+            context.publishEvent(new EnvironmentChangeEvent(Set.of()));
+
+            assertThat(attempts(context.getBean(Bank.class)::named)).isEqualTo(7);
+        });
+        assertThat(log).containsOnlyOnce("CONFIGURATION_CHANGED");
     }
 
     @Test

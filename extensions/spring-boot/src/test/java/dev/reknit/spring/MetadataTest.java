@@ -73,7 +73,7 @@ class MetadataTest {
                 null);
         add(
                 "reknit.methods",
-                NAMED,
+                MAP,
                 "Settings of single methods and classes, such as \"[com.acme.Mirror/fetch]\".",
                 null);
         add(

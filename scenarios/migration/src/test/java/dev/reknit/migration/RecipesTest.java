@@ -130,6 +130,11 @@ class RecipesTest {
                          | `    @Bulkhead(name = "a") void m`
             resilience4j | /* @Retry(name = "a") */ @Bulkhead(name = "a@Retry(") void m() {} \
                          | /* @Retry(name = "a") */ @Bulkhead(name = "a@Retry(") void
+            resilience4j | @RateLimiter(name = "a") class Shop { public void m() { n(); } private void n() {} } \
+                         | ; @RateLimit(name = "a") class Shop
+            resilience4j | @org.springframework.cache.annotation.Cacheable("a") int n() { return 1; } \
+                           @Bulkhead(name = "a") void m() {} \
+                         | Cacheable("a") int n() { return 1; } @Bulkhead(name = "a") void m
             spring-retry | @Retryable void m() {} \
                          | @Idempotent @Retry(maxRetries = 2, delay = 1000, jitter = 0, maxDuration = 0) void
             spring-retry | static final int N = 5; @Retryable(maxAttempts = N, exclude = {IOException.class}) void m() {} \
@@ -160,6 +165,14 @@ class RecipesTest {
             resilience4j | fallbackMethod | @Retry(name = "a", fallbackMethod = "${f}") void m() {}
             resilience4j | ReviewCallOnThis | void n() { m(); } @Retry(name = "a") void m() {}
             resilience4j | ReviewCallOnThis | @Retry(name = "a") int m() { return 1; } Supplier<Integer> n = this::m;
+            resilience4j | ReviewCallOnThis | @RateLimiter(name = "a") class Shop { \
+                                            public void m() { n(); } public void n() {} }
+            resilience4j | ReviewOtherAdvice | @org.springframework.cache.annotation.Cacheable("a") \
+                                            @Retry(name = "a", fallbackMethod = "f") int m() { return 1; }
+            spring-retry | ReviewOtherAdvice | @org.springframework.stereotype.Repository class Shop { \
+                                            @Retryable void m() {} }
+            spring-retry | Backoff | @Retryable(backoff = @Backoff(multiplier = 2, maxDelay = 1_000)) void m() {}
+            spring-retry | Backoff | @Retryable(backoff = @Backoff(delay = 5L, multiplier = 2, maxDelay = 5)) void m() {}
             resilience4j | ReviewNameExpression | @CircuitBreaker(name = "#tenant") void m(String tenant) {}
             resilience4j | ReviewTimeoutException | @TimeLimiter(name = "a") void m() {} void f(TimeoutException e) {}
             resilience4j | type | @Bulkhead(name = "a", type = Bulkhead.Type.THREADPOOL) void m() {}
