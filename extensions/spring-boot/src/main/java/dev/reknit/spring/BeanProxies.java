@@ -14,9 +14,11 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.autoproxy.AbstractAdvisorAutoProxyCreator;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanFactory;
@@ -66,7 +68,7 @@ final class BeanProxies implements ContainerProxies {
     }
 
     @Override
-    public @Nullable Advised advised(Object target, Method method) {
+    public @Nullable Advised advised(Object target, Method method, Method failed) {
         Bean bean = byTarget.get(new Identity(target, null));
         if (bean == null) {
             return null;
@@ -74,13 +76,20 @@ final class BeanProxies implements ContainerProxies {
         // Post-processors do not see the proxy of a singleton in a dependency cycle, so ask the factory.
         Object singleton = beans.containsSingleton(bean.name) ? beans.getSingleton(bean.name) : null;
         Object proxy = singleton != null && target(singleton) == target ? singleton : bean.proxy.get();
-        Advised own = proxy == null || proxy == target ? null : through(proxy, target, method);
+        List<Advisor> all = proxy != null && proxy != target
+                ? advisors(proxy)
+                : bean.advisors != null ? bean.advisors : eligibleAdvisors(target, bean.name);
+        // An executor's thread blocks until the fallback has ended. If the fallback queued for such a thread too, a few
+        // simultaneous failures would deadlock the executor.
+        List<Advisor> advisors = all.stream()
+                .filter(each -> !(isAsync(each, failed, target) && isAsync(each, method, target)))
+                .toList();
+        Advised own = proxy == null || proxy == target || advisors.size() < all.size()
+                ? null
+                : through(proxy, target, method);
         if (own != null) {
             return own;
         }
-        List<Advisor> advisors = proxy != null && proxy != target
-                ? advisors(proxy)
-                : bean.advisors != null ? bean.advisors : eligibleAdvisors(target, bean.name);
         if (advisors.isEmpty() || Modifier.isFinal(target.getClass().getModifiers())) {
             return null;
         }
@@ -89,6 +98,13 @@ final class BeanProxies implements ContainerProxies {
         factory.setProxyTargetClass(true);
         factory.addAdvisors(advisors);
         return through(factory.getProxy(target.getClass().getClassLoader()), target, method);
+    }
+
+    private static boolean isAsync(Advisor advisor, Method method, Object target) {
+        return advisor.getAdvice() instanceof AsyncExecutionInterceptor
+                && advisor instanceof PointcutAdvisor selecting
+                && selecting.getPointcut().getClassFilter().matches(target.getClass())
+                && selecting.getPointcut().getMethodMatcher().matches(method, target.getClass());
     }
 
     /** Returns the call through a proxy; null if the method would run on the proxy's own fields, which are empty. */

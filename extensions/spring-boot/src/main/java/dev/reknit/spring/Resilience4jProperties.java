@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -127,10 +129,16 @@ final class Resilience4jProperties {
             if (property != null
                     && (known == null
                             || source.getConfigurationProperty(inList ? known.append("[0]") : known) == null)) {
-                unread.putIfAbsent(name.toString(), new Setting(name.toString(), "", SpringSettings.place(property)));
+                unread.putIfAbsent(name.toString(), new Setting(asWritten(name), "", SpringSettings.place(property)));
             }
         });
         return List.copyOf(unread.values());
+    }
+
+    private static String asWritten(ConfigurationPropertyName name) {
+        return IntStream.range(0, name.getNumberOfElements())
+                .mapToObj(i -> name.getElement(i, Form.ORIGINAL))
+                .collect(Collectors.joining("."));
     }
 
     private void forEach(BiConsumer<ConfigurationPropertySource, ConfigurationPropertyName> action) {

@@ -89,6 +89,33 @@ class BuildWarningsTest {
         private void fetch() {}
     }
 
+    @Transactional
+    static class Inheriting {
+        @Fallback(fallbackMethod = "inherited")
+        public void first() {}
+
+        public void inherited() {}
+
+        @Fallback(fallbackMethod = "declared")
+        public void second() {}
+
+        @Transactional
+        public void declared() {}
+
+        @Fallback(fallbackMethod = "hidden")
+        public void third() {}
+
+        private void hidden() {}
+    }
+
+    @Test
+    void fallbackWithTheTransactionOfItsClass_isReported() throws IOException {
+        assertThat(warnings(Inheriting.class))
+                .singleElement()
+                .asString()
+                .contains("inherited() inherits a transaction");
+    }
+
     private static List<String> warnings(Class<?> type) throws IOException {
         return Files.readAllLines(Path.of("target/reknit/weave-tests.txt")).stream()
                 .filter(line -> line.contains(type.getName() + "."))

@@ -191,7 +191,7 @@ class CompatibilityTest {
         plain.withPropertyValues(INSTANCE + "maxAttempts=2")
                 .run(context -> assertThat(attempts(context.getBean(Bank.class)::configured))
                         .isEqualTo(4));
-        assertThat(log).containsOnlyOnce("SPRING_RESILIENCE4J_NOT_READ").contains(INSTANCE + "maxattempts");
+        assertThat(log).containsOnlyOnce("SPRING_RESILIENCE4J_NOT_READ").contains(INSTANCE + "maxAttempts");
     }
 
     @ParameterizedTest

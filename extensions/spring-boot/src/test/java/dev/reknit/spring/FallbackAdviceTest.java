@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Fallback;
 import dev.reknit.Retry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ import org.springframework.context.annotation.Scope;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -170,6 +172,25 @@ class FallbackAdviceTest {
         }
     }
 
+    @Async
+    static class Reports {
+        @Fallback(fallbackMethod = "empty")
+        public CompletableFuture<String> render() {
+            throw new IllegalStateException();
+        }
+
+        @Transactional
+        public CompletableFuture<String> empty() {
+            return CompletableFuture.completedFuture(
+                    TransactionSynchronizationManager.isActualTransactionActive() ? "transaction" : "none");
+        }
+    }
+
+    /** Spring's executor has one thread by default. */
+    @EnableAsync
+    @Import({Reports.class, ThreadPoolTaskExecutor.class})
+    static class WithOneThread {}
+
     @Aspect
     static class Brackets {
         @Around(value = "execution(String dev.reknit..*.cached(..))", argNames = "call")
@@ -258,5 +279,16 @@ class FallbackAdviceTest {
                     assertThat(prices.thread().join()).isNotSameAs(Thread.currentThread());
                 },
                 WithOtherAdvice.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void fallbackOfAnAsyncMethod_staysOnItsThread_withItsOtherAdvice(boolean ofClasses) {
+        run(
+                ofClasses,
+                context -> assertThat(context.getBean(Reports.class).render())
+                        .succeedsWithin(Duration.ofMinutes(1))
+                        .isEqualTo("transaction"),
+                WithOneThread.class);
     }
 }

@@ -110,7 +110,7 @@ final class FallbackMethods {
         }
         return (self, arguments) -> {
             for (ContainerProxies each : ContainerProxies.OPEN) {
-                ContainerProxies.Advised advised = self == null ? null : each.advised(self, fallback);
+                ContainerProxies.Advised advised = self == null ? null : each.advised(self, fallback, guarded.method());
                 if (advised != null) {
                     Invoker ofProxy = advised.method().equals(fallback) ? plain : guarded.invoker(advised.method());
                     return ofProxy.invoke(advised.proxy(), arguments);

@@ -16,7 +16,12 @@ public interface ContainerProxies {
     /** A method of a proxy, which runs advice and then a method of the proxy's target. */
     record Advised(Object proxy, Method method) {}
 
-    /** Returns how to call a method of an object with its advice; null if no proxy of this container intercepts it. */
+    /**
+     * Returns how to call a fallback method of an object with its advice.
+     *
+     * @param failed the method whose call has failed
+     * @return null if no proxy of this container intercepts the fallback
+     */
     @Nullable
-    Advised advised(Object target, Method method);
+    Advised advised(Object target, Method fallback, Method failed);
 }

@@ -127,6 +127,7 @@ final class FallbackMethods {
         }
         StandIn.check(at, problems, ATTRIBUTE, fallback);
         FallbackAdvice.warn(at, problems, fallback);
+        Transactions.warnOfClassTransaction(at, problems, fallback);
         Type failure = failure(fallback);
         if (failure != null) {
             if (!failures.mayApplyTo(failure.getInternalName())) {

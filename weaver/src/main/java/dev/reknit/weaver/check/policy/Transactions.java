@@ -115,6 +115,23 @@ final class Transactions {
         }
     }
 
+    /** Warns of a fallback that needs the database only because its class is transactional. */
+    static void warnOfClassTransaction(Subject subject, Problems problems, MethodModel fallback) {
+        if (fallback.isStatic() || fallback.has(Opcodes.ACC_FINAL) || !problems.wantsHints()) {
+            return;
+        }
+        if (new Transactions(subject.index()).find(fallback.annotations()).isEmpty()
+                && declaration(subject, fallback).flatMap(Transactions::name).isPresent()
+                && hasStarter(subject)) {
+            problems.warning(
+                    subject,
+                    FallbackMethods.ATTRIBUTE,
+                    fallback.name(),
+                    fallback.display() + " inherits a transaction, so it fails too while the database is down; make it"
+                            + " private if it needs none, or else give it its own @Transactional");
+        }
+    }
+
     /** Returns whether a method calls another of its class, directly or through further methods and lambdas. */
     private static boolean calls(CodeUses code, ClassModel type, MethodModel from, MethodModel to, Set<Use> seen) {
         for (Use each : code.of(new Use(false, type.name(), from.name(), from.descriptor()))) {
