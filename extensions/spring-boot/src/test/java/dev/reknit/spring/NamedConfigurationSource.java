@@ -7,7 +7,10 @@ import dev.reknit.Fallback;
 import dev.reknit.Hedge;
 import dev.reknit.Idempotent;
 import dev.reknit.InUnit;
+import dev.reknit.LeaderOnly;
+import dev.reknit.Locked;
 import dev.reknit.RateLimit;
+import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import java.io.IOException;
@@ -38,6 +41,9 @@ final class NamedConfigurationSource {
             RateLimit.class,
             Fallback.class,
             Hedge.class,
+            Redundant.class,
+            Locked.class,
+            LeaderOnly.class,
             Classify.class,
             Idempotent.class);
     static final String ATTEMPTS = "The maximum number of attempts, including the first; replaces max-retries.";

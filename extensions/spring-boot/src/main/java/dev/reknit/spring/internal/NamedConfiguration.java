@@ -7,6 +7,8 @@ import dev.reknit.Classifier;
 import dev.reknit.FallbackHandler;
 import dev.reknit.OnOutage;
 import dev.reknit.RateLimitType;
+import dev.reknit.Standby;
+import dev.reknit.Strategy;
 import dev.reknit.TimeoutMode;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -26,6 +28,9 @@ import java.util.concurrent.Executor;
  * @param rateLimit The attributes of {@code @RateLimit}.
  * @param fallback The attributes of {@code @Fallback}.
  * @param hedge The attributes of {@code @Hedge}.
+ * @param redundant The attributes of {@code @Redundant}.
+ * @param locked The attributes of {@code @Locked}.
+ * @param leaderOnly The attributes of {@code @LeaderOnly}.
  * @param classify The attributes of {@code @Classify}.
  * @param idempotent The attributes of {@code @Idempotent}.
  */
@@ -39,6 +44,9 @@ public record NamedConfiguration(
         RateLimitKeys rateLimit,
         FallbackKeys fallback,
         HedgeKeys hedge,
+        RedundantKeys redundant,
+        LockedKeys locked,
+        LeaderOnlyKeys leaderOnly,
         ClassifyKeys classify,
         IdempotentKeys idempotent) {
     /**
@@ -167,6 +175,8 @@ public record NamedConfiguration(
      *
      * @param enabled Whether the policy is enabled.
      * @param adaptive Whether the limit adapts to latency.
+     * @param gracePeriod How long work that outlives its attempt keeps the permit; 0 or more.
+     * @param gracePeriodUnit The unit of grace-period.
      * @param maxWait How long an attempt may wait for a permit before it is rejected; 0 or more.
      * @param maxWaitUnit The unit of max-wait.
      * @param name Shares the limit among all methods with this name, in any class; empty for none.
@@ -177,6 +187,8 @@ public record NamedConfiguration(
     public record BulkheadKeys(
             Boolean enabled,
             Boolean adaptive,
+            Duration gracePeriod,
+            ChronoUnit gracePeriodUnit,
             Duration maxWait,
             ChronoUnit maxWaitUnit,
             String name,
@@ -273,6 +285,121 @@ public record NamedConfiguration(
             Class<? extends Executor> executor,
             TimeoutMode mode,
             Double quantile) {}
+
+    /**
+     * The attributes of {@code @Redundant}.
+     *
+     * @param enabled Whether the policy is enabled.
+     * @param accept The name of a method of this class that tests whether a result is accepted; empty to accept any.
+     * @param agree On a field with VOTE: the name of a method of this class that takes two results and says whether
+     *     they agree; empty to compare them by equals, and arrays by their elements.
+     * @param alternates On a method: the names of methods of this class with the same parameters and result.
+     * @param budget On a field: the budget that limits every attempt of a call after the first; empty for none.
+     * @param budgetFloor On a field: see budget-floor.
+     * @param budgetRatio On a field: see budget-ratio.
+     * @param delay On a field with FASTEST: how long an instance may take before another is called as well.
+     * @param delayUnit The unit of delay.
+     * @param ejectAfter On a field: the number of consecutive failures that ejects an instance; 0 for never.
+     * @param ejectionTime On a field: how long the first ejection lasts; the n-th in succession lasts n times as long.
+     * @param ejectionTimeUnit The unit of ejection-time and max-ejection-time.
+     * @param failBack On a field with FAILOVER: whether calls return to an earlier instance once it has recovered.
+     * @param failOn The exceptions that cause a failover to the next instance or alternate, including subclasses.
+     * @param from On a field: the name of a method without parameters, or of a field, of this class or a superclass,
+     *     that supplies an Iterable, an array, a Stream (methods only) or a Supplier of one of these.
+     * @param id On a field: the name of a method of this class that takes an instance and returns its id as a string.
+     * @param maxAttempts On a field: how many instances one call tries at most; 0 for all.
+     * @param maxEjectedPercent On a field: the maximum share of the instances that may be ejected at once, in percent
+     *     from 0 to 100; rounded down.
+     * @param maxEjectionTime On a field: how long an ejection lasts at most; at least ejection-time.
+     * @param outlierCalls On a field: the minimum number of calls per outlierInterval for an instance's success rate to
+     *     count; 1 or more.
+     * @param outlierFactor On a field: enables outlier detection, which ejects an instance whose success rate is more
+     *     than this many standard deviations below the mean; 0 disables it, and 1.9 is usual.
+     * @param outlierInterval On a field: the interval over which success rates are measured; 1 or more.
+     * @param panicPercent On a field: the panic threshold, in percent from 0 to 100.
+     * @param probe On a field: the name of a method of this class that takes an instance and probes it, for interfaces
+     *     that you cannot annotate.
+     * @param replicas On a class: how many replicas each object has, the primary included; 2 to 15, and at least 3 with
+     *     VOTE.
+     * @param rethrow Whether the caller gets the last attempt's own exception, with the earlier ones suppressed,
+     *     instead of an AllInstancesFailedException.
+     * @param skipOn The exceptions that reach the caller without a failover, including subclasses; takes precedence
+     *     over fail-on.
+     * @param slowStart On a field: the time over which the traffic of a new or returning instance ramps up from a tenth
+     *     to its full share; 0 disables it.
+     * @param standby On a class: how the other replicas follow the primary.
+     * @param strategy On a field: which instance a call goes to first.
+     * @param timeout On a field: the timeout per instance; 0 for none.
+     * @param timeoutUnit The unit of timeout.
+     * @param tolerance On a field with VOTE: by how much two numbers may differ and still agree; 0 or more.
+     * @param weight On a field: the name of a method of this class that takes an instance and returns its weight, a
+     *     number of 0 or more; empty if all weigh the same.
+     */
+    public record RedundantKeys(
+            Boolean enabled,
+            String accept,
+            String agree,
+            List<String> alternates,
+            String budget,
+            Double budgetFloor,
+            Double budgetRatio,
+            Duration delay,
+            ChronoUnit delayUnit,
+            Integer ejectAfter,
+            Duration ejectionTime,
+            ChronoUnit ejectionTimeUnit,
+            Boolean failBack,
+            List<Class<? extends Throwable>> failOn,
+            String from,
+            String id,
+            Integer maxAttempts,
+            Integer maxEjectedPercent,
+            Duration maxEjectionTime,
+            Integer outlierCalls,
+            Double outlierFactor,
+            Duration outlierInterval,
+            Integer panicPercent,
+            String probe,
+            Integer replicas,
+            Boolean rethrow,
+            List<Class<? extends Throwable>> skipOn,
+            Duration slowStart,
+            Standby standby,
+            Strategy strategy,
+            Duration timeout,
+            ChronoUnit timeoutUnit,
+            Double tolerance,
+            String weight) {}
+
+    /**
+     * The attributes of {@code @Locked}.
+     *
+     * @param enabled Whether the policy is enabled.
+     * @param maxWait How long an attempt may wait for the lock before it is rejected with LockedException; 0 or more.
+     * @param maxWaitUnit The unit of max-wait.
+     * @param minHold The minimum time for which the lock stays taken after an attempt begins; 0 or more.
+     * @param minHoldUnit The unit of min-hold.
+     * @param scope Divides the name into independent locks.
+     * @param value The name of the lock, 1 to 200 characters.
+     */
+    public record LockedKeys(
+            Boolean enabled,
+            Duration maxWait,
+            ChronoUnit maxWaitUnit,
+            Duration minHold,
+            ChronoUnit minHoldUnit,
+            BreakerScope scope,
+            String value) {}
+
+    /**
+     * The attributes of {@code @LeaderOnly}.
+     *
+     * @param enabled Whether the policy is enabled.
+     * @param minHold The minimum time after the start of a call before another process can lead; 0 or more.
+     * @param minHoldUnit The unit of min-hold.
+     * @param value The name of the leadership, 1 to 200 characters.
+     */
+    public record LeaderOnlyKeys(Boolean enabled, Duration minHold, ChronoUnit minHoldUnit, String value) {}
 
     /**
      * The attributes of {@code @Classify}.
