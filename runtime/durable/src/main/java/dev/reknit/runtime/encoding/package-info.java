@@ -22,7 +22,8 @@
  * </ol>
  *
  * <p>Values contain other values, so {@code serializer} and {@code jdk} call back into {@code StateWriter},
- * {@code StateReader} and {@code ConstructorValues}.
+ * {@code StateReader} and {@code ConstructorValues}. The subpackage {@code bytebuddy} has only an interface for woven
+ * classes.
  */
 @NullMarked
 package dev.reknit.runtime.encoding;

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
@@ -18,10 +19,7 @@ import net.bytebuddy.utility.OpenedClassReader;
  * checkpoint, and is recovered only by replaying all its calls.
  */
 public final class UnsaveableState extends MethodVisitor {
-    private static final Pattern TYPES = Pattern.compile(
-            "Ljava/(net/(URL|Inet\\w*Address)|nio/\\w+Buffer|lang/Class|sql/(?!(Date|Time|Timestamp|JDBCType)[;<])\\w+"
-                    + "|security/SecureRandom|util/(\\w*Calendar|TimeZone|Properties|WeakHashMap"
-                    + "|concurrent/(\\w*Blocking\\w+|atomic/(Atomic\\w+Array|Atomic\\w+Reference|DoubleAdder))))[;<]");
+    private static final Pattern TYPES = Pattern.compile(BuiltIns.UNSUPPORTED);
 
     /** The collections that keep their comparator. */
     private static final Pattern KEEPING =

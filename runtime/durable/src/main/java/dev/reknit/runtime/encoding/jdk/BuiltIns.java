@@ -27,6 +27,15 @@ public enum BuiltIns {
     VIEWS,
     PLATFORM;
 
+    /**
+     * Matches the descriptors of JDK types that can be rolled back, but have no serializer. The weaver reports them in
+     * durable state. Remove a type from here when it gets a serializer. A constant, so that the weaver does not load
+     * this class.
+     */
+    public static final String UNSUPPORTED = "Ljava/(net/(URL|Inet\\w*Address)|nio/\\w+Buffer|lang/Class|sql/(?!(Date|Time|Timestamp|JDBCType)[;<])\\w+"
+                    + "|security/SecureRandom|util/(\\w*Calendar|TimeZone|Properties|WeakHashMap"
+                    + "|concurrent/(\\w*Blocking\\w+|atomic/(Atomic\\w+Array|Atomic\\w+Reference|DoubleAdder))))[;<]";
+
     private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
 
     private volatile boolean initialized;

@@ -1,11 +1,12 @@
 /**
  * The serializers of JDK types. Start reading at {@link dev.reknit.runtime.encoding.jdk.BuiltIns}, which finds them.
  *
- * <p>To add a type, add an entry to the class of its family. No other package has to know it.
+ * <p>To add a type, add an entry to the class of its family, and remove the type from {@code BuiltIns.UNSUPPORTED} if
+ * it is there. Then list it in {@code docs/durable-state.md}.
  *
  * <ul>
  *   <li>Immutable values: {@code Values}, {@code TimeSerializers}, {@code PlatformValues}, {@code Comparators}.
- *   <li>Objects that hold one or two values: {@code HolderSerializers}.
+ *   <li>Other objects, such as {@code Date} and {@code Optional}: {@code HolderSerializers}.
  *   <li>Collections: {@code MutableCollections}, {@code LinkedSerializers}, {@code Enums},
  *       {@code ImmutableCollectionSerializers}, {@code Views}.
  * </ul>
