@@ -26,7 +26,7 @@ final class MadeBackup {
         Path target = Path.of(arguments.get(arguments.indexOf("--to") + 1));
         int key = arguments.indexOf("--key-file");
         List<String> keys = key < 0 ? List.of() : arguments.subList(key, key + 2);
-        try (BackupRepository backups = RepositoryArguments.look(
+        try (BackupRepository backups = RepositoryArguments.openToRead(
                 new BackupTarget(target.toString(), null), key < 0 ? null : KeyRing.ofFile(Path.of(keys.get(1))))) {
             Backup backup = backups.backups().get(backups.backups().size() - 1);
             Path scratch = Files.createTempDirectory("restored");

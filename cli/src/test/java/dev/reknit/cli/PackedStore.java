@@ -76,7 +76,7 @@ public final class PackedStore {
     /** Lets the next compaction prune the records so far. */
     public static void fillSegment() {
         for (int i = 0; i < 20; i++) {
-            long unused = current().store().append(100, to -> to.put(new byte[1000]), Durability.SYNC);
+            long unused = current().storage().append(100, to -> to.put(new byte[1000]), Durability.SYNC);
         }
     }
 

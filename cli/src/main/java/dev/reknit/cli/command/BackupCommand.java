@@ -135,7 +135,7 @@ public final class BackupCommand implements Callable<Integer> {
         Collection<StorePlace> objects = place.objects().values();
         Collection<StorePlace> sources = objects.isEmpty() ? List.of(place) : objects;
         if (existing) {
-            arguments.look(target).close();
+            arguments.openToRead(target).close();
         }
         KnownRepositories known = new KnownRepositories(
                 path == null ? place.toString() : path.toRealPath().toString(), target);
@@ -186,7 +186,7 @@ public final class BackupCommand implements Callable<Integer> {
 
     private static Backup backUpStore(BackupRepository backups, StorePlace place, BackupOptions options)
             throws IOException {
-        try (Folder store = place.look()) {
+        try (Folder store = place.openToRead()) {
             return backups.backUpStore(store, options);
         }
     }
@@ -198,7 +198,7 @@ public final class BackupCommand implements Callable<Integer> {
                 BackupRepository.open(target.read(""), RepositoryArguments.orNone(arguments.keys()))) {
             backups.labelSources(label).expect(knownId);
             for (StorePlace each : sources) {
-                try (Folder database = each.pathIfAny() == null ? each.look() : null) {
+                try (Folder database = each.pathIfAny() == null ? each.openToRead() : null) {
                     String own = database == null ? backups.sourceOf(each.path()) : backups.sourceOf(database);
                     expiring.addAll(retention == null ? List.of() : backups.expiring(retention, own));
                 }

@@ -29,7 +29,7 @@ public final class BackupsCommand extends RepositoryCommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        try (BackupRepository backups = arguments.look(target)) {
+        try (BackupRepository backups = arguments.openToRead(target)) {
             List<BackupRepository.Details> all =
                     backups.details().stream().filter(each -> !each.isNested()).toList();
             Map<Long, SortedSet<String>> keys = backups.keys();

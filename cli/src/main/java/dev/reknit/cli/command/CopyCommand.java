@@ -61,7 +61,7 @@ public final class CopyCommand implements Callable<Integer> {
         Path folder = new StorePlace(target).pathIfAny();
         boolean isNew = folder != null && !Files.exists(folder);
         Findings found = null;
-        try (Folder from = arguments.place().look()) {
+        try (Folder from = arguments.place().openToRead()) {
             arguments.warnOfCluster(arguments.place());
             if (folder != null) {
                 checkIsFolder(folder);

@@ -77,7 +77,8 @@ public final class ExportCommand implements Callable<Integer> {
                         "To include pending commands, have the application load these objects, then stop it cleanly or run:"
                                 + " reknit checkpoint PID");
             }
-            return Math.max(object.told(store, err), damage != null || (anyMissing && newest) ? ExitCode.FOUND : 0);
+            return Math.max(
+                    object.reportDamage(store, err), damage != null || (anyMissing && newest) ? ExitCode.FOUND : 0);
         }
     }
 

@@ -29,7 +29,7 @@ public final class FilesCommand extends RepositoryCommand {
 
     @Override
     public Integer call() {
-        try (BackupRepository backups = arguments.look(target)) {
+        try (BackupRepository backups = arguments.openToRead(target)) {
             Backup backup = choice.last(backups, choice.candidates(backups));
             List<BackupRepository.Item> items = backups.files(backup, path);
             if (items.isEmpty()) {

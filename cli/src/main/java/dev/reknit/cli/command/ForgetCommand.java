@@ -38,7 +38,7 @@ public final class ForgetCommand extends RepositoryCommand {
     public Integer call() {
         Map<Long, Backup> before = new HashMap<>();
         List<Long> numbers;
-        try (BackupRepository backups = arguments.look(target)) {
+        try (BackupRepository backups = arguments.openToRead(target)) {
             backups.backups().forEach(each -> before.put(each.number(), each));
             numbers = wanted.stream().map(backups::numberOf).distinct().sorted().toList();
         }

@@ -88,7 +88,7 @@ public final class RekeyCommand implements Callable<Integer> {
         if (!place.objects().isEmpty()) {
             throw new CannotException(place + " is a shared store, whose key cannot be changed by this command.");
         }
-        try (Folder folder = dryRun ? place.look() : place.open()) {
+        try (Folder folder = dryRun ? place.openToRead() : place.open()) {
             Map<String, List<String>> files = StoreLayout.filesByKey(folder);
             List<String> plain = files.getOrDefault("", List.of());
             files.keySet().removeAll(List.of("", keys.currentId()));
@@ -118,7 +118,7 @@ public final class RekeyCommand implements Callable<Integer> {
                 return List.of(address + " was not checked. Run, with its full URL: " + command);
             }
             try (Standby site = target.site();
-                    BackupRepository backups = site == null ? arguments.look(target) : null) {
+                    BackupRepository backups = site == null ? arguments.openToRead(target) : null) {
                 return site != null
                         ? remainingAt(site, target, keys)
                         : remainingIn(Objects.requireNonNull(backups), keys, "Run: " + command);
@@ -166,7 +166,7 @@ public final class RekeyCommand implements Callable<Integer> {
     }
 
     private int rekeyBackups(BackupTarget target, KeyProvider keys) {
-        try (BackupRepository backups = dryRun ? arguments.look(target) : arguments.change(target)) {
+        try (BackupRepository backups = dryRun ? arguments.openToRead(target) : arguments.change(target)) {
             Map<Long, SortedSet<String>> before = dryRun ? backups.keys() : Map.of();
             Stream<Backup> changed = dryRun
                     ? backups.details().stream()

@@ -103,7 +103,7 @@ public final class RestoreCommand extends RepositoryCommand {
         if (verify == (to != null)) {
             throw new ParameterException(spec.commandLine(), "Give --to FOLDER, or --verify");
         }
-        try (BackupRepository backups = arguments.look(target);
+        try (BackupRepository backups = arguments.openToRead(target);
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
             if (to != null) {
                 restore(backups, new StorePlace(to), progress);

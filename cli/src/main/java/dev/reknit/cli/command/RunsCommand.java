@@ -136,7 +136,7 @@ public final class RunsCommand implements Callable<Integer> {
             }
             return Math.max(
                     print(new SavedRuns(view, Holdings.of(view), store.place())),
-                    store.told(view, spec.commandLine().getErr()));
+                    store.reportDamage(view, spec.commandLine().getErr()));
         }
     }
 

@@ -72,7 +72,7 @@ public final class ShowCommand implements Callable<Integer> {
             } else if (shown.pendingCommands() > 0) {
                 out.println(shown.pending() + " See: " + log);
             }
-            return object.told(store, out);
+            return object.reportDamage(store, out);
         }
     }
 }

@@ -83,7 +83,7 @@ public final class StandbyCommand implements Callable<Integer> {
         if (arguments.to == null) {
             return false;
         }
-        try (Folder folder = new StorePlace(arguments.to).look()) {
+        try (Folder folder = new StorePlace(arguments.to).openToRead()) {
             return !folder.list().contains(FolderStore.STANDBY);
         }
     }

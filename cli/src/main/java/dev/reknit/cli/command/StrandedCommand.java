@@ -58,7 +58,8 @@ public final class StrandedCommand implements Callable<Integer> {
                             ? Json.of(stranded.asMap())
                             : stranded.isEmpty() ? "The standby site has every call." : "Only here: " + stranded + ".");
             return Math.max(
-                    arguments.told(store, spec.commandLine().getErr()), stranded.isEmpty() ? 0 : ExitCode.FOUND);
+                    arguments.reportDamage(store, spec.commandLine().getErr()),
+                    stranded.isEmpty() ? 0 : ExitCode.FOUND);
         }
     }
 }

@@ -98,7 +98,7 @@ public final class TakeoverCommand implements Callable<Integer> {
                     spec.commandLine(), "--compare is for --dry-run; after a takeover, see: reknit stranded");
         }
         if (asIs) {
-            return goOnAsItIs();
+            return continueUnchanged();
         }
         try (Standby standby = arguments.standby()) {
             if (quorum != null) {
@@ -124,7 +124,7 @@ public final class TakeoverCommand implements Callable<Integer> {
         return 0;
     }
 
-    private int goOnAsItIs() throws IOException {
+    private int continueUnchanged() throws IOException {
         if (arguments.to == null || dryRun) {
             throw new ParameterException(spec.commandLine(), "--as-is needs --to FOLDER, and no --dry-run");
         }

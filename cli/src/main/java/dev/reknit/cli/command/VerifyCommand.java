@@ -81,7 +81,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     /** Verifies a backup repository by reading each piece of each backup. A repository has no log to verify. */
     private int verifiedBackups(BackupTarget folder) {
-        try (BackupRepository backups = RepositoryArguments.look(folder, arguments.keys())) {
+        try (BackupRepository backups = RepositoryArguments.openToRead(folder, arguments.keys())) {
             int count = backups.backups().size();
             List<String> damage = verify(backups);
             return report(

@@ -63,7 +63,7 @@ final class ConsoleBackups implements AutoCloseable {
     }
 
     private Listing list(BackupTarget target) {
-        try (BackupRepository repository = RepositoryArguments.look(target, keys)) {
+        try (BackupRepository repository = RepositoryArguments.openToRead(target, keys)) {
             return new Listing(
                     repository.details().stream()
                             .filter(each -> !each.isNested())

@@ -44,7 +44,7 @@ public final class ConsoleSession implements AutoCloseable {
         this.program = null;
         this.keys = keys;
         if (place.objects().isEmpty() && !place.hasSharedRuns(keys)) {
-            place.look().close(); // Fails before the server starts if there is no store.
+            place.openToRead().close(); // Fails before the server starts if there is no store.
         }
         title = place.toString();
         backups = new ConsoleBackups(keys, repository);

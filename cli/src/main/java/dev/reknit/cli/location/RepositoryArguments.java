@@ -68,11 +68,11 @@ public final class RepositoryArguments extends KeyArguments {
     }
 
     /** Opens a repository for reading; another process may write to it. */
-    public BackupRepository look(BackupTarget target) {
+    public BackupRepository openToRead(BackupTarget target) {
         return BackupRepository.open(existing(target, shipped), orNone(keys()));
     }
 
-    public static BackupRepository look(BackupTarget target, @Nullable KeyProvider keys) {
+    public static BackupRepository openToRead(BackupTarget target, @Nullable KeyProvider keys) {
         return BackupRepository.open(existing(target, ""), orNone(keys));
     }
 

@@ -85,7 +85,7 @@ public class StoreArguments extends KeyArguments {
     }
 
     /** Prints the damage to the journal, if any, and returns the matching exit code. */
-    public final int told(StoreView view, PrintWriter out) {
+    public final int reportDamage(StoreView view, PrintWriter out) {
         String damage = damage(view);
         if (damage == null) {
             return 0;

@@ -67,14 +67,14 @@ public record StorePlace(Location location) {
     }
 
     /** Opens the existing store read-only; another process may have it open. */
-    public Folder look() {
+    public Folder openToRead() {
         FolderLocator locator = locator();
         return locator == null ? new ReadOnlyFolder(existing()) : locator.look(text());
     }
 
-    /** Like {@link #look}, but keeps a fixed view of the folder's current files until the result is closed. */
+    /** Like {@link #openToRead}, but keeps a fixed view of the folder's current files until the result is closed. */
     public Folder pin() {
-        return locator() == null ? StoreView.pin(look()) : look();
+        return locator() == null ? StoreView.pin(openToRead()) : openToRead();
     }
 
     /** Returns whether there are files of a store, in whatever state. */

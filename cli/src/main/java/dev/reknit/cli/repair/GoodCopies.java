@@ -81,7 +81,7 @@ public final class GoodCopies implements AutoCloseable {
             }
         }
         try {
-            repository = RepositoryArguments.look(target, keys);
+            repository = RepositoryArguments.openToRead(target, keys);
             addBackups(repository, store);
         } catch (CannotException | StoreException noBackups) {
             if (copies.isEmpty()) {

@@ -23,7 +23,7 @@
  *       {@code Attempt}, {@code Layer}, {@code LayerChain}, {@code CallDriver}, {@code StageDriver},
  *       {@code CallMemory}, {@code Pause}, {@code StandInScope}, {@code OpenResults}, {@code Suppressed}.
  *   <li>Classifying outcomes: {@code Classification}, {@code FailureMatcher}, {@code Causes}, {@code OutcomePredicate},
- *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}.
+ *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}, {@code UndeclaredCall}.
  *   <li>Asynchronous results: {@code Stages}, {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
  *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},
  *       {@code LaterWork}, {@code Coroutines}, {@code SuspendFunction}, {@code SuspendedCall}.

@@ -89,10 +89,10 @@ public final class Selection {
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
             selection.passOver();
         } else {
-            selection.lookAtDurability();
-            selection.lookAtReplicas();
-            selection.lookAtMembers();
-            selection.lookAtLambdas();
+            selection.selectDurability();
+            selection.selectReplicas();
+            selection.selectMembers();
+            selection.selectLambdas();
             selection.problems.addAll(UndeclaredIdempotency.warnings(selection.plan(), index, configured));
             if (hints) {
                 selection.problems.addAll(Multiplied.warnings(type, selection.methods, index));
@@ -154,7 +154,7 @@ public final class Selection {
     /**
      * Handles {@code @Checkpointed} on the class, which makes its objects durable besides checkpointing its methods.
      */
-    private void lookAtDurability() {
+    private void selectDurability() {
         ClassIndex.OnClass onClass = index.annotation(type, PolicyAnnotation.CHECKPOINTED.descriptor())
                 .orElse(null);
         if (onClass == null) {
@@ -217,7 +217,7 @@ public final class Selection {
         return journaled;
     }
 
-    private void lookAtReplicas() {
+    private void selectReplicas() {
         ClassIndex.OnClass onClass = index.annotation(type, Marks.REDUNDANT).orElse(null);
         if (onClass != null) {
             Applied applied = applied(PolicyAnnotation.REDUNDANT, onClass.annotation(), Applied.Source.CLASS);
@@ -228,18 +228,18 @@ public final class Selection {
         }
     }
 
-    private void lookAtMembers() {
+    private void selectMembers() {
         Problems found = new Problems();
         recorded.checkImplementations(found);
         problems.addAll(found.all());
-        look(FormerNames.class, type.annotations(), null);
+        visit(FormerNames.class, type.annotations(), null);
         index.annotation(type, Type.getDescriptor(Replicated.class))
-                .ifPresent(each -> look(Replicated.class, List.of(each.annotation()), null));
+                .ifPresent(each -> visit(Replicated.class, List.of(each.annotation()), null));
         for (MethodModel each : type.methods()) {
-            look(each);
+            visit(each);
         }
         for (FieldModel each : type.fields()) {
-            look(each);
+            visit(each);
         }
     }
 
@@ -264,7 +264,7 @@ public final class Selection {
         return method.signature() != null && !type.isWoven() && InlineFunctions.contain(type, method, index);
     }
 
-    private void look(MethodModel method) {
+    private void visit(MethodModel method) {
         if (!isDeclared(method) || refusesOverride(method)) {
             return;
         }
@@ -410,16 +410,16 @@ public final class Selection {
     }
 
     /** Guards lambdas, whose bodies are synthetic methods of the enclosing class. */
-    private void lookAtLambdas() {
+    private void selectLambdas() {
         for (ClassModel.Lambda each : type.lambdas()) {
             List<Applied> applied = origins.find(each);
             if (!applied.isEmpty()) {
-                look(each, applied);
+                visit(each, applied);
             }
         }
     }
 
-    private void look(ClassModel.Lambda lambda, List<Applied> applied) {
+    private void visit(ClassModel.Lambda lambda, List<Applied> applied) {
         MethodModel body = lambda.body().owner().equals(type.name())
                 ? type.method(lambda.body().name(), lambda.body().descriptor())
                         .filter(each -> each.has(GENERATED))
@@ -579,8 +579,8 @@ public final class Selection {
     }
 
     /** Checks an annotation that adds no guard, but affects what is saved. */
-    private void look(Class<? extends Annotation> mark, List<AnnotationModel> annotations, @Nullable FieldModel field) {
-        Optional<AnnotationModel> own = AnnotationModel.find(annotations, Type.getDescriptor(mark));
+    private void visit(Class<? extends Annotation> mark, List<AnnotationModel> declared, @Nullable FieldModel field) {
+        Optional<AnnotationModel> own = AnnotationModel.find(declared, Type.getDescriptor(mark));
         if (own.isPresent()) {
             Problems found = new Problems();
             Checks.check(new Subject(type, null, field, new AnnotationValues(mark, own.get()), index), found);
@@ -588,10 +588,10 @@ public final class Selection {
         }
     }
 
-    private void look(FieldModel field) {
-        look(FormerNames.class, field.annotations(), field);
-        look(Key.class, field.annotations(), field);
-        look(Classify.class, field.annotations(), field);
+    private void visit(FieldModel field) {
+        visit(FormerNames.class, field.annotations(), field);
+        visit(Key.class, field.annotations(), field);
+        visit(Classify.class, field.annotations(), field);
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
             Optional<AnnotationModel> own = field.annotation(guard.descriptor());
             if (own.isPresent() && guard.onField() && guard.tier() == PolicyAnnotation.Tier.ATTEMPTS) {

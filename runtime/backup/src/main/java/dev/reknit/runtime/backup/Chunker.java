@@ -44,14 +44,14 @@ final class Chunker {
     }
 
     /** Returns the maximum length of a chunk, in bytes. */
-    int most() {
+    int maxBytes() {
         return most;
     }
 
     /**
      * Returns the length of the chunk that begins at an index.
      *
-     * @param to the end of the available bytes; if fewer than {@link #most} are available, it must be the end of the
+     * @param to the end of the available bytes; if fewer than {@link #maxBytes} are available, it must be the end of the
      *     stream
      */
     int cut(byte[] bytes, int from, int to) {

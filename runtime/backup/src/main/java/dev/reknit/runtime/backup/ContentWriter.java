@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /** Reads the contents of files, and splits them into chunks. Not thread-safe. */
 final class ContentWriter {
-    private static final int BUFFER = 4 * Chunker.FILES.most();
+    private static final int BUFFER = 4 * Chunker.FILES.maxBytes();
 
     /** The maximum size of one read. Larger reads allocate native memory each time. */
     private static final int MAX_AT_ONCE = 256 << 10;
@@ -87,7 +87,7 @@ final class ContentWriter {
     private int cut(int filled, boolean isEnd, List<ChunkId> pieces, Function<byte[], PackedRecord> packing)
             throws IOException {
         int at = 0;
-        while (filled - at >= Chunker.FILES.most() || isEnd && at < filled) {
+        while (filled - at >= Chunker.FILES.maxBytes() || isEnd && at < filled) {
             int length = Chunker.FILES.cut(buffer, at, filled);
             packs.add(Arrays.copyOfRange(buffer, at, at + length), packing, pieces::add);
             at += length;

@@ -29,7 +29,7 @@ final class EntryWriter {
 
     void add(Entry entry) throws IOException {
         entry.write(out);
-        if (bytes.size() >= 4 * Chunker.LISTS.most()) {
+        if (bytes.size() >= 4 * Chunker.LISTS.maxBytes()) {
             cut();
         }
     }
@@ -37,7 +37,7 @@ final class EntryWriter {
     private void cut() throws IOException {
         byte[] all = bytes.toByteArray();
         int at = 0;
-        while (all.length - at >= Chunker.LISTS.most()) {
+        while (all.length - at >= Chunker.LISTS.maxBytes()) {
             byte[] piece = Arrays.copyOfRange(all, at, at + Chunker.LISTS.cut(all, at, all.length));
             at += piece.length;
             waiting.add(piece);

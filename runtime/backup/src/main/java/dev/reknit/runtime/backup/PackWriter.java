@@ -28,7 +28,7 @@ final class PackWriter implements AutoCloseable {
     private static final int MAX_PIECES_AHEAD = 4_096;
 
     private static final int MAX_BYTES_AHEAD =
-            2 * Math.min(16, Runtime.getRuntime().availableProcessors()) * Chunker.FILES.most();
+            2 * Math.min(16, Runtime.getRuntime().availableProcessors()) * Chunker.FILES.maxBytes();
     private static final int PIECE = 1;
     private static final int INDEX = 2;
     private static final ChunkId NONE = new ChunkId(0, 0, 0, 0);

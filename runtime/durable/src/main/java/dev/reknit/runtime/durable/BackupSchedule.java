@@ -155,7 +155,7 @@ public final class BackupSchedule {
 
     /** Starts the schedule of an ordinary store. Returns null if no backups are configured. */
     public static @Nullable BackupSchedule of(String name, DurableStore store, @Nullable ClassLoader loader) {
-        return of(name, store.environment(), loader, store::store, false);
+        return of(name, store.environment(), loader, store::storage, false);
     }
 
     private static @Nullable BackupSchedule of(
@@ -228,7 +228,7 @@ public final class BackupSchedule {
             try {
                 next = period.minus(since(backUp(BackupOptions.DEFAULTS, period).ended()));
             } catch (RuntimeException failure) {
-                tell(failure);
+                report(failure);
             } finally {
                 runIn(next.isNegative() ? Duration.ZERO : next);
             }
@@ -407,7 +407,7 @@ public final class BackupSchedule {
         }
     }
 
-    private void tell(RuntimeException failure) {
+    private void report(RuntimeException failure) {
         environment.publish(StoreCode.BACKUP_FAILED.at(copies ? name : source.get(), name, target, failure));
     }
 
@@ -420,7 +420,7 @@ public final class BackupSchedule {
             try {
                 Backup unused = backUp(BackupOptions.DEFAULTS, period);
             } catch (RuntimeException failure) {
-                tell(failure);
+                report(failure);
             }
         }
     }

@@ -195,7 +195,7 @@ public final class Delivery<T> {
         try {
             while (deliverNext()) {}
         } catch (StoreException unavailable) {
-            if (owner.store().store().failure() == null) {
+            if (owner.store().storage().failure() == null) {
                 pause(FIRST_DELAY_NANOS);
             }
         } catch (FaultToleranceException | IllegalStateException closed) {
@@ -256,8 +256,8 @@ public final class Delivery<T> {
             owner.lock().unlock();
         }
         if (next != null) {
-            owner.store().store().checkAvailable();
-            owner.store().store().awaitDurable(position);
+            owner.store().storage().checkAvailable();
+            owner.store().storage().awaitDurable(position);
         }
         return next;
     }

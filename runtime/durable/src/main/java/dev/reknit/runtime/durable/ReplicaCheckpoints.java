@@ -101,7 +101,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         }
         List<StoredCheckpoint> chain = Objects.requireNonNull(chain(object.identity()));
         for (StoredCheckpoint each : chain) {
-            store.store().readSnapshot(each.snapshot(), (number, type, data) -> {
+            store.storage().readSnapshot(each.snapshot(), (number, type, data) -> {
                 long millis = type == CALL ? data.getLong() : 0;
                 byte[] bytes = new byte[data.remaining()];
                 data.get(bytes);
@@ -132,7 +132,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     }
 
     private PackedObject compact(Identity identity) {
-        return new ObjectCompaction(identity, source(identity), store.store().durable(), true)
+        return new ObjectCompaction(identity, source(identity), store.storage().durable(), true)
                 .run(Long.MAX_VALUE, false);
     }
 

@@ -133,7 +133,7 @@ final class Failover {
         Object result = begun == null || plan.strategy() == Strategy.VOTE
                 ? invoker.invoke(choice.instance(), arguments)
                 : PooledMethod.attempt(begun, choice.instance(), () -> invoker.invoke(choice.instance(), arguments));
-        plan.look(target.method(), result);
+        plan.checkResult(target.method(), result);
         return result;
     }
 

@@ -271,7 +271,7 @@ final class FieldPlan {
      * Warns if a method that is declared to return {@code Object} has returned a result whose deferred work is not
      * guarded.
      */
-    void look(Method method, @Nullable Object result) {
+    void checkResult(Method method, @Nullable Object result) {
         if (method.getReturnType() == Object.class && field != null) {
             field.look(result);
         }
@@ -351,11 +351,6 @@ final class FieldPlan {
     @Nullable
     ProbePlan probe() {
         return probe;
-    }
-
-    /** The warm-up period of an instance that has joined or returned; 0 for none. */
-    long slowStartNanos() {
-        return slowStartNanos;
     }
 
     /** The time limit for one instance; 0 for none. */

@@ -74,7 +74,7 @@ public abstract class Front {
      */
     protected final void reknit$check(@Nullable Object result, Object slot, int method) {
         FieldPlan plan = ((Slot) slot).plan();
-        plan.look(methods[method], result);
+        plan.checkResult(methods[method], result);
         if (plan.inspectsResults()
                 && !plan.target(methods[method])
                         .classification()

@@ -117,7 +117,7 @@ final class BackupShipper {
     /** Ships the changes. If backups are written or deleted meanwhile, the next call continues. */
     void ship(Terms.Term own, long millis) throws IOException {
         try {
-            Map<String, Stamp> now = look();
+            Map<String, Stamp> now = scan();
             if ((shipped == null || !own.equals(term) || !now.equals(seen))
                     && !BackupFile.BACKUP.in(folder).isEmpty()) {
                 send(own, millis);
@@ -141,7 +141,7 @@ final class BackupShipper {
         shipped = null;
         confirm(own);
         Upload to = upload(own);
-        Map<String, Stamp> now = look();
+        Map<String, Stamp> now = scan();
         to.distrust(name -> !Objects.equals(now.get(name), seen.get(name)));
         to.distrustUnsent();
         seen = now;
@@ -185,7 +185,7 @@ final class BackupShipper {
     }
 
     private void checkUnchanged(Map<String, Stamp> before) throws IOException {
-        if (!look().equals(before)) {
+        if (!scan().equals(before)) {
             throw new NoSuchFileException(path.toString(), null, "it has changed");
         }
     }
@@ -215,7 +215,7 @@ final class BackupShipper {
                 : ObjectName.BACKUPS + "_" + HexFormat.of().toHexDigits((int) Extent.hash(repository));
     }
 
-    private Map<String, Stamp> look() throws IOException {
+    private Map<String, Stamp> scan() throws IOException {
         Map<String, Stamp> files = new TreeMap<>();
         for (String each : folder.list()) {
             if (isOurs(each) && !each.endsWith(SmallFiles.UNFINISHED)) {

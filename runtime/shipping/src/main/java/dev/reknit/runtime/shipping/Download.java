@@ -153,7 +153,7 @@ final class Download {
     /** Returns the latest shipped state, or null if nothing was shipped. */
     @Nullable
     Manifest latest() throws IOException {
-        return untilSteady(this::look).orElse(null);
+        return untilSteady(this::tryRead).orElse(null);
     }
 
     /** Like {@link #latest}, but reports damage and returns null, for callers that are about to replace the state. */
@@ -176,7 +176,7 @@ final class Download {
     @Nullable
     Manifest into(Folder folder, Predicate<String> ours, Consent consent) throws IOException {
         return untilSteady(() -> {
-                    Optional<Manifest> latest = look();
+                    Optional<Manifest> latest = tryRead();
                     if (latest.isPresent() && !isWritten(latest.get(), folder)) {
                         consent.give(latest.get());
                         write(latest.get(), folder, ours);
@@ -210,7 +210,7 @@ final class Download {
         }
     }
 
-    private Optional<Manifest> look() throws IOException {
+    private Optional<Manifest> tryRead() throws IOException {
         ObjectName index = null;
         ObjectName last = null;
         for (ObjectName each : ObjectName.list(site, cargo)) {

@@ -19,22 +19,23 @@
  *   <li>Folders and files: {@code Folder}, {@code DataFile}, {@code DiskFolder}, {@code DiskFile}, {@code SeekingFile},
  *       {@code FolderLock}, {@code FolderHolder}, {@code FolderSync}, {@code FileOwners}, {@code RemoteFolder},
  *       {@code ResumingFolder}, {@code ReadFolder}, {@code ReadFile}, {@code ReadOnlyFolder}, {@code FilePrefix},
- *       {@code PinnedFolder}, {@code SharedFiles}, {@code IoThread}.
+ *       {@code PinnedFolder}, {@code SharedFiles}, {@code IoThread}, {@code AtomicFiles}.
  *   <li>The file format: {@code FileHeader}, {@code Frame}, {@code Frames}, {@code Contents}, {@code Checksummed},
  *       {@code Packer}, {@code Zstandard}, {@code ReadAheadBuffer}, {@code RecordCursor}, {@code StoreLayout}.
  *   <li>Writing the journal: {@code Log}, {@code LogSettings}, {@code LogWriter}, {@code GroupCommitQueue},
  *       {@code Batch}, {@code Waiters}, {@code StagedRecords}, {@code Segment}, {@code Segments},
  *       {@code SegmentErasure}, {@code JournalBounds}, {@code FencingTokens}.
  *   <li>Reading the journal: {@code LogRecovery}, {@code LogReading}, {@code Reading}, {@code LogCursor},
- *       {@code SegmentScan}, {@code SegmentOffsets}.
+ *       {@code SegmentScan}, {@code SegmentOffsets}, {@code RecoveryStart}.
  *   <li>Snapshots: {@code Snapshots}, {@code SnapshotFile}, {@code SnapshotBlocks}, {@code SnapshotForm},
  *       {@code SpareBuffers}.
  *   <li>Encryption: {@code StoreEncryption}, {@code FileCipher}, {@code KeyProvider}, {@code KeyRing},
- *       {@code KeyChange}.
+ *       {@code KeyChange}, {@code Reencryption}.
  *   <li>Verification and repair: {@code Verification}, {@code Flaw}, {@code Repair}, {@code RepairStep},
  *       {@code JournalRepair}, {@code SegmentMerge}.
  *   <li>Copies and backups: {@code StoreCopy}, {@code StoreFiles}, {@code CopyId}, {@code UnfinishedRestore},
- *       {@code BackupFile}, {@code BackupFileReader}, {@code BackupFileWriter}, {@code PackedRecord}.
+ *       {@code BackupFile}, {@code BackupFileReader}, {@code BackupFileWriter}, {@code PackedRecord},
+ *       {@code HistoryFiles}, {@code RecordComparison}.
  *   <li>Failures: {@code StoreException}, {@code StoreCorruptException}, {@code StoreFailedException},
  *       {@code StoreLockedException}, {@code Advice}.
  * </ul>

@@ -86,7 +86,7 @@ public class OutboxTest {
         durable.lock().lock();
         long last = durable.journal().last();
         durable.lock().unlock();
-        durable.store().store().awaitDurable(last);
+        durable.store().storage().awaitDurable(last);
     }
 
     @Test

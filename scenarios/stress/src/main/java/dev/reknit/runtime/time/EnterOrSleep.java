@@ -34,7 +34,7 @@ public class EnterOrSleep {
     /** Scans for calls, as the watchdog thread does before it sleeps. */
     @Actor
     public void watch() {
-        sleepsUntil = watch.look();
+        sleepsUntil = watch.interruptDue();
     }
 
     /** Records whether the watchdog has a wake-up time, and whether it was woken. */

@@ -35,7 +35,7 @@ final class CheckpointFiles {
         return store.contents()
                 .directory()
                 .enter(
-                        store.store(),
+                        store.storage(),
                         object.identity(),
                         newest.header().number(),
                         store.checkpointIndex().of(object.identity()));
@@ -49,7 +49,7 @@ final class CheckpointFiles {
         StoreContext store = object.store();
         for (StoredCheckpoint each : store.checkpointIndex()
                 .dropBeyond(object.identity(), object.type().keep())) {
-            store.store().deleteSnapshot(each.snapshot());
+            store.storage().deleteSnapshot(each.snapshot());
         }
         StoredCheckpoint oldest = store.checkpointIndex().oldest(object.identity());
         if (oldest != prunedFor) {

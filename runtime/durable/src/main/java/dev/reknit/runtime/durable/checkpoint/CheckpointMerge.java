@@ -58,7 +58,7 @@ final class CheckpointMerge {
      */
     StoredCheckpoint run() {
         for (StoredCheckpoint each : chain) {
-            store.store().readSnapshot(each.snapshot(), (number, type, data) -> {
+            store.storage().readSnapshot(each.snapshot(), (number, type, data) -> {
                 if (number > 1) {
                     byte[] bytes = new byte[data.remaining()];
                     data.get(bytes);
@@ -69,7 +69,7 @@ final class CheckpointMerge {
         CheckpointHeader header = newest.header().asFull();
         merge.keep(header.root());
         forgetOthers();
-        Snapshot written = store.store().writeSnapshot(newest.position(), output -> write(header, output));
+        Snapshot written = store.storage().writeSnapshot(newest.position(), output -> write(header, output));
         return new StoredCheckpoint(written, header);
     }
 

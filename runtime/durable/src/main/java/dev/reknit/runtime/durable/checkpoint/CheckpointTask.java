@@ -122,7 +122,7 @@ final class CheckpointTask {
         }
         try {
             if (encodeAndUnlock()) {
-                Snapshot snapshot = store.store().writeSnapshot(position, this::write);
+                Snapshot snapshot = store.storage().writeSnapshot(position, this::write);
                 written(snapshot, clock.nanoTime() - start);
                 if (reason != CheckpointReason.SHUTDOWN) {
                     finishLater(journal);
@@ -131,7 +131,7 @@ final class CheckpointTask {
             } else if (isLogged && (reason == CheckpointReason.ASKED || reason == CheckpointReason.RELEASED)) {
                 journal.awaitDurable();
             } else if (isLogged) {
-                store.store().hasten(object.log().last());
+                store.storage().hasten(object.log().last());
             }
         } catch (ConcurrentModificationException busy) {
             restoreChanges();
@@ -228,8 +228,8 @@ final class CheckpointTask {
 
     private boolean encode(Object self) {
         ObjectLog log = object.log();
-        store.store().hasten(log.last()); // Overlaps the journal write with encoding the state.
-        boolean logsFirst = journal.backsFiles() && store.store().failure() == null;
+        store.storage().hasten(log.last()); // Overlaps the journal write with encoding the state.
+        boolean logsFirst = journal.backsFiles() && store.storage().failure() == null;
         if (!unsaved.findChanges(isLast(), logsFirst)
                 && !needed
                 && object.measures().changes() == 0) {
@@ -251,9 +251,9 @@ final class CheckpointTask {
         Takeovers.reportShared(journal.forCommit());
         journal.referred().save(false);
         if (!logsFirst) {
-            position = store.store().isArchived() && store.store().failure() == null
+            position = store.storage().isArchived() && store.storage().failure() == null
                     ? CheckpointAppender.appendCopy(object, file)
-                    : Math.max(log.last(), store.store().durable());
+                    : Math.max(log.last(), store.storage().durable());
         }
         header = new CheckpointHeader(
                 object.identity(),
@@ -300,11 +300,11 @@ final class CheckpointTask {
         long list = files.appendList(file);
         boolean awaited = reason == CheckpointReason.ASKED;
         if (awaited) {
-            store.store().hasten(list);
+            store.storage().hasten(list);
         }
         publish(written);
         if (awaited) {
-            store.store().awaitDurable(list);
+            store.storage().awaitDurable(list);
         }
         pin.saved();
     }
@@ -337,7 +337,7 @@ final class CheckpointTask {
             StoredCheckpoint full = new CheckpointMerge(object, unsaved.table(), chain).run();
             store.checkpointIndex().replace(newest, full);
             journal.buildOn(full);
-            store.store().deleteSnapshot(newest.snapshot());
+            store.storage().deleteSnapshot(newest.snapshot());
             files.prune();
         } catch (FaultToleranceException failure) {
             store.failed(object, failure);

@@ -146,7 +146,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     @Override
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
         Object self = object.object();
-        if (self == null || (!needed && !used && object.store().store().isStandby())) {
+        if (self == null || (!needed && !used && object.store().storage().isStandby())) {
             return CompletableFuture.completedFuture(null);
         }
         if (object.lock().residence() instanceof CheckpointRequests shared) {

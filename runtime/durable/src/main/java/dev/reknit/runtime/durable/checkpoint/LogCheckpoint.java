@@ -35,7 +35,7 @@ final class LogCheckpoint {
         return isImplicit
                 && !needed
                 && isPacked(journal)
-                && object.store().store().failure() == null;
+                && object.store().storage().failure() == null;
     }
 
     /**

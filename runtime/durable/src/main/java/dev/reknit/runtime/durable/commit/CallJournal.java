@@ -172,7 +172,7 @@ public abstract class CallJournal implements JournalMode {
 
     /** Waits until all records of the object are durable. Needs no lock. */
     public final void awaitDurable() {
-        object.store().store().awaitDurable(object.log().last());
+        object.store().storage().awaitDurable(object.log().last());
     }
 
     // ---- records

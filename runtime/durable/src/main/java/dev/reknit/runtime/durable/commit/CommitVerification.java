@@ -80,7 +80,7 @@ final class CommitVerification {
      * without the store.
      */
     private boolean read() {
-        for (int attempt = 1; object.store().store().failure() == null; attempt++) {
+        for (int attempt = 1; object.store().storage().failure() == null; attempt++) {
             try (PackLeases.Lease lease = object.store().contents().leases().acquire()) {
                 read(object.store().contents().source(object.identity(), lease.packs()));
                 return true;
@@ -96,7 +96,7 @@ final class CommitVerification {
     private void read(ObjectSource source) {
         chunks.clear();
         LoggedCheckpoints log = new LoggedCheckpoints(source.logged(), readBase(source), chunks::clear, this::add);
-        log.read(source, object.store().store());
+        log.read(source, object.store().storage());
         root = log.isAny() ? log.root() : root;
 
         if (log.gap() != 0 || log.position() < needed) {

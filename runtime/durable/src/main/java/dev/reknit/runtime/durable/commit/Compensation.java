@@ -66,7 +66,7 @@ final class Compensation implements Runnable {
      */
     private void await(long position) {
         try {
-            object.store().store().awaitDurable(position);
+            object.store().storage().awaitDurable(position);
         } catch (StoreException failed) {
             // The store has reported the failure, and rejects every call from now on.
         }

@@ -50,7 +50,7 @@ public final class EarlyReads {
 
     EarlyReads(ObjectContext object) {
         this.object = object;
-        this.store = object.store().store();
+        this.store = object.store().storage();
     }
 
     /** Notes that the holder of the lock begins a journaled call that will wait for its record. */

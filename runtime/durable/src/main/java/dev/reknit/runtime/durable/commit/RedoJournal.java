@@ -38,7 +38,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
     public RedoJournal(ObjectContext object, ChangeListener listener) {
         super(object, listener);
         this.records = object.log();
-        this.commit = new Commit(object.store().store());
+        this.commit = new Commit(object.store().storage());
         commit.add(this);
     }
 
@@ -211,7 +211,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         long head = unsaved().baseline().position();
         if (head != records.last()
                 || (previous != null && previous.position() >= head)
-                || object().store().store().isArchived()) {
+                || object().store().storage().isArchived()) {
             write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, true);
         }
         return records.last();

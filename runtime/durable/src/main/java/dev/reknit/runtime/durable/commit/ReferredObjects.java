@@ -86,7 +86,7 @@ public final class ReferredObjects {
         positions.remove(notAwaited);
         positions.forEach((store, position) -> {
             if (position > 0) {
-                store.store().awaitDurable(position);
+                store.storage().awaitDurable(position);
             }
         });
         if (!inCalls.isEmpty()) {

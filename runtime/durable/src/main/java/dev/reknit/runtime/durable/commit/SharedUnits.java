@@ -140,6 +140,6 @@ public final class SharedUnits {
 
     private static boolean knows(@Nullable StoreContext other, UnitRecord record) {
         return other != null
-                && other.index().units().isSettled(record.id(), other.store().durable());
+                && other.index().units().isSettled(record.id(), other.storage().durable());
     }
 }

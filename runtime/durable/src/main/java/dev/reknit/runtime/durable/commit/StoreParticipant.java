@@ -43,7 +43,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     StoreParticipant(StoreContext store) {
         this.store = store;
-        this.commit = new Commit(store.store());
+        this.commit = new Commit(store.storage());
     }
 
     void add(CommitTarget target) {
@@ -79,7 +79,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     @Override
     public Store log() {
-        return store.store();
+        return store.storage();
     }
 
     @Override
@@ -94,7 +94,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     @Override
     public boolean isClosed() {
-        return store.isClosed() || store.store().failure() != null;
+        return store.isClosed() || store.storage().failure() != null;
     }
 
     @Override
@@ -103,7 +103,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
             return;
         }
         try {
-            store.store().awaitDurable(position);
+            store.storage().awaitDurable(position);
         } catch (StoreException unsafe) {
             throw notMade(unit, unsafe);
         }
@@ -130,7 +130,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         commit.encode();
         objects.forEach(each -> checkSharedParts(unit, each.calls()));
         try {
-            store.store().checkAvailable();
+            store.storage().checkAvailable();
             commit.verify(unit);
             objects.forEach(each -> each.calls().referred().save(true));
             if (stores.isEmpty() && !removesAny()) {
@@ -175,7 +175,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     private void append(UnitRecord record) {
-        position = store.store().append(RecordType.UNIT, record::write, Durability.ASYNC);
+        position = store.storage().append(RecordType.UNIT, record::write, Durability.ASYNC);
         written = record;
         store.index().unit(position, record);
     }
@@ -192,7 +192,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     @Override
     public void awaitDecision(AtomicUnit unit) {
         try {
-            store.store().awaitDurable(position);
+            store.storage().awaitDurable(position);
         } catch (StoreException unsafe) {
             throw ObjectLog.withContext(unit + " was executed, but it is not known whether it is durable: ", unsafe);
         }
@@ -208,7 +208,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     public boolean isSettled() {
         return written != null
                 && written.kind() == Kind.FINISHED
-                && position <= store.store().durable();
+                && position <= store.storage().durable();
     }
 
     /**

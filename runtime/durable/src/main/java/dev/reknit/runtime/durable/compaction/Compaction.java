@@ -98,16 +98,16 @@ final class Compaction {
 
     private Packs write(int merged) {
         List<Pack> bases = before.all().subList(merged, before.all().size());
-        Snapshot written = store.store().writeSnapshot(position, output -> {
+        Snapshot written = store.storage().writeSnapshot(position, output -> {
             write(before.all().subList(0, merged), bases, output);
             // The entries reflect the decisions and tombstones after the position, so those have to be durable first.
-            long unused = before.announce(store.store());
+            long unused = before.announce(store.storage());
         });
         List<Pack> all = new ArrayList<>(List.of(index.open(written)));
         all.addAll(bases);
         try {
             return TombstoneCopy.add(
-                    store.store(), access, new Packs(List.copyOf(all), position), before.tombstones(), names);
+                    store.storage(), access, new Packs(List.copyOf(all), position), before.tombstones(), names);
         } catch (RuntimeException | Error failure) {
             index.discard(written);
             throw failure;

@@ -22,7 +22,7 @@ final class CompactionPoint {
     static long choose(DurableStore store) {
         long position = store.settled() - 1;
         store.durables().forEach(CompactionPoint::checkpointIfCostly);
-        position = Math.max(position, store.store().first() - 1);
+        position = Math.max(position, store.storage().first() - 1);
         for (DurableObject each : store.durables()) {
             if (each.calls().replaysCalls() && each.log().last() != 0 && !awaitSettled(each)) {
                 return 0;
@@ -39,7 +39,7 @@ final class CompactionPoint {
             }
         }
         position = Math.min(position, store.index().pendingRemovalsFrom() - 1);
-        return position < store.store().first() - 1 ? 0 : position;
+        return position < store.storage().first() - 1 ? 0 : position;
     }
 
     /**

@@ -137,7 +137,7 @@ public final class Compactor implements StoreExtension {
 
     @Override
     public void removed() {
-        if (isEnabled() && isWasteful() && !store.isClosed() && store.store().failure() == null) {
+        if (isEnabled() && isWasteful() && !store.isClosed() && store.storage().failure() == null) {
             request();
         }
     }
@@ -155,7 +155,7 @@ public final class Compactor implements StoreExtension {
 
     @Override
     public void removingFiles() {
-        if (store.store().first() > store.contents().leases().current().position() + 1) {
+        if (store.storage().first() > store.contents().leases().current().position() + 1) {
             compact();
         }
     }
@@ -200,7 +200,7 @@ public final class Compactor implements StoreExtension {
             var unused = store.submit(this::compact).whenComplete((done, failure) -> {
                 running.set(null);
                 own.complete(null);
-                if (failure != null && store.store().failure() == null) {
+                if (failure != null && store.storage().failure() == null) {
                     store.report(StoreCode.COMPACTION_FAILED, store, failure.getCause());
                 }
                 // Check again, because an object that was removed during this compaction could not start another
@@ -256,10 +256,10 @@ public final class Compactor implements StoreExtension {
         }
         long before = bytes();
         CheckpointWriter.join(store.submit(() -> {
-            store.store().checkAvailable();
+            store.storage().checkAvailable();
             // Append a record, so that the compaction has a new position even if nothing was written since the last
             // compaction.
-            long unused = store.contents().leases().current().announce(store.store());
+            long unused = store.contents().leases().current().announce(store.storage());
             if (!compact(Compaction.MAX_FILE_OWNERS, true)) {
                 throw new IllegalStateException(
                         "Store " + store + " was not compacted, because calls did not end in time. Try again");
@@ -269,7 +269,7 @@ public final class Compactor implements StoreExtension {
     }
 
     private long bytes() {
-        Folder files = store.store().files();
+        Folder files = store.storage().files();
         try {
             return files == null ? 0 : StoreFiles.bytes(files);
         } catch (IOException e) {
@@ -280,7 +280,7 @@ public final class Compactor implements StoreExtension {
     /** Runs one compaction, and returns whether it has written a pack. */
     private boolean compact(int maxFileOwners, boolean isRequested) {
         DirectAccess direct = access;
-        if (direct == null || store.isClosed() || store.store().failure() != null) {
+        if (direct == null || store.isClosed() || store.storage().failure() != null) {
             return false;
         }
         boolean mergesAll = isRequested || isWasteful();
@@ -312,15 +312,15 @@ public final class Compactor implements StoreExtension {
     public void erase(Set<Identity> identities) {
         cleanUp();
         Packs before = store.contents().leases().current();
-        Map<Long, Identity> names = new HashMap<>(before.names(store.store()));
+        Map<Long, Identity> names = new HashMap<>(before.names(store.storage()));
         if (hasTraceOf(before, identities)) {
             names.values().removeAll(identities);
-            install(PackErasure.rewrite(store.store(), before, identities, names, store.contents()::open));
+            install(PackErasure.rewrite(store.storage(), before, identities, names, store.contents()::open));
         }
     }
 
     private boolean hasTraceOf(Packs packs, Set<Identity> identities) {
-        return !Collections.disjoint(packs.names(store.store()).values(), identities)
+        return !Collections.disjoint(packs.names(store.storage()).values(), identities)
                 || identities.stream().anyMatch(packs::mayHave);
     }
 
@@ -332,7 +332,7 @@ public final class Compactor implements StoreExtension {
             if (!each.findDamagedBlocks().isEmpty()) {
                 store.context().reportDamagedPacks();
                 throw new StoreException(
-                        "Nothing was deleted: " + Snapshot.file(each.snapshot().number()) + " in " + store.store()
+                        "Nothing was deleted: " + Snapshot.file(each.snapshot().number()) + " in " + store.storage()
                                 + " is damaged, and the deletion has to rewrite it. Stop the application, run"
                                 + " reknit repair --from with its backups or its site, and delete again.",
                         each.blockDamage());
@@ -358,7 +358,7 @@ public final class Compactor implements StoreExtension {
         }
         StoreIndex index = store.contents();
         Packs packs = index.leases().current();
-        long unused = packs.announce(store.store());
+        long unused = packs.announce(store.storage());
         if (!index.leases().awaitOutdatedReaders(TIMEOUT)) {
             throw new StoreException(
                     "The old packs of store " + store

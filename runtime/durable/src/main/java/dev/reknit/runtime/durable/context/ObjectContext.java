@@ -82,7 +82,7 @@ public final class ObjectContext {
         this.types = types;
         this.onClose = onClose;
         this.measures = new Measures(store.meters());
-        this.journal = new Journal(store.store(), store.index(), identity.name(), identity.key(), type.methods());
+        this.journal = new Journal(store.storage(), store.index(), identity.name(), identity.key(), type.methods());
     }
 
     public DurableClass type() {
@@ -173,7 +173,7 @@ public final class ObjectContext {
 
     /** Returns whether changes are saved: the object is ready, holds its identity, and its store is no standby. */
     public boolean saves() {
-        return isReady() && !store.store().isStandby() && holdsIdentity && !isGone();
+        return isReady() && !store.storage().isStandby() && holdsIdentity && !isGone();
     }
 
     /** Returns whether calls have changed the object since its last checkpoint, and their changes will be saved. */

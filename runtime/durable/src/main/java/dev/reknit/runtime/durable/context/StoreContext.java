@@ -69,7 +69,7 @@ public final class StoreContext {
         this.failureHistory = new FailureHistory(environment.clock());
     }
 
-    public Store store() {
+    public Store storage() {
         return store;
     }
 

@@ -51,18 +51,18 @@ final class Deletion {
             addNumbersInJournal(known);
         } catch (StoreCorruptException damaged) {
             // An erasure drops the damaged records if the packs replace them, and throws otherwise.
-            store.store().erase((position, type, data) -> null);
+            store.storage().erase((position, type, data) -> null);
             addNumbersInJournal(known);
         }
         Map<Identity, Long> positions = new HashMap<>();
         known.forEach((identity, own) ->
-                positions.put(identity, store.directory().giveUp(store.store(), Map.of(identity, own), true)));
-        store.store().awaitDurable(Collections.max(positions.values()));
+                positions.put(identity, store.directory().giveUp(store.storage(), Map.of(identity, own), true)));
+        store.storage().awaitDurable(Collections.max(positions.values()));
         positions.forEach((identity, position) -> resume(identity, known.getOrDefault(identity, Set.of()), position));
     }
 
     private void addNumbersInJournal(Map<Identity, Set<Long>> known) {
-        store.store().read(store.store().first(), JournalRecord.reader(record -> {
+        store.storage().read(store.storage().first(), JournalRecord.reader(record -> {
             if (record instanceof JournalRecord.Declared declared) {
                 Declaration declaration = declared.declaration();
                 Set<Long> own = known.get(new Identity(declaration.name(), declaration.key()));
@@ -104,7 +104,7 @@ final class Deletion {
      */
     void resume(Identity identity, Collection<Long> own, long position) {
         identities.put(identity, position);
-        traces.add(() -> JournalRecord.Erasure.append(store.store(), own, position));
+        traces.add(() -> JournalRecord.Erasure.append(store.storage(), own, position));
         own.forEach(each -> numbers.put(each, position));
         store.contents().discard(store.checkpointIndex().takeBefore(identity, position));
         store.resolver().forget(identity);
@@ -117,11 +117,11 @@ final class Deletion {
      *     deletion
      */
     void end() {
-        traces.stream().mapToLong(LongSupplier::getAsLong).max().ifPresent(store.store()::awaitDurable);
+        traces.stream().mapToLong(LongSupplier::getAsLong).max().ifPresent(store.storage()::awaitDurable);
         store.contents().deleteObsolete();
         if (!identities.isEmpty()) {
             store.context().extensions().forEach(each -> each.erase(identities.keySet()));
-            store.store().erase(RecordErasure.ofObjects(identities, numbers));
+            store.storage().erase(RecordErasure.ofObjects(identities, numbers));
             identities.forEach((identity, position) -> store.index().removed().remove(identity.inLog(), position));
             store.directory().finished(identities.keySet());
         }

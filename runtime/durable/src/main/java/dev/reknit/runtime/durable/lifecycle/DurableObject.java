@@ -103,7 +103,7 @@ public final class DurableObject {
                 unsaved().startTracking(self);
                 return true;
             });
-            if (!context.store().store().isStandby()) {
+            if (!context.store().storage().isStandby()) {
                 store.recordFormerNames(context, formerNames);
                 if (recovery.hasReplayed() && !calls.replaysCalls()) {
                     // Committing the whole state ensures that the commands of an earlier journal mode are never

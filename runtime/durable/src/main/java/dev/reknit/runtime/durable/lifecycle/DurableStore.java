@@ -86,7 +86,7 @@ public final class DurableStore {
         this.context = creation.apply(this);
         this.others = others;
         this.name = name;
-        this.store = context.store();
+        this.store = context.storage();
         this.environment = context.environment();
         this.writer = context.writer();
         this.contents = context.contents();
@@ -574,7 +574,7 @@ public final class DurableStore {
         return claims;
     }
 
-    public Store store() {
+    public Store storage() {
         return store;
     }
 

@@ -66,8 +66,8 @@ public final class LocalHome extends StoreHome {
 
     @Override
     public List<String> undelivered(DurableClass type, @Nullable String after, int limit) {
-        store.store().checkAvailable();
-        return store.store().isStandby()
+        store.storage().checkAvailable();
+        return store.storage().isStandby()
                 ? List.of()
                 : type.page(after, limit, from -> store.contents().withMessages(from, limit));
     }
@@ -118,6 +118,6 @@ public final class LocalHome extends StoreHome {
 
     @Override
     public String toString() {
-        return store.store().toString();
+        return store.storage().toString();
     }
 }

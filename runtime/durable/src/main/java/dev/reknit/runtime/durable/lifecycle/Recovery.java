@@ -237,7 +237,7 @@ public final class Recovery implements ReplayListener {
 
     private LoggedCheckpoints readLog(ObjectSource source, long after) {
         LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), after, this::restart, this::decode);
-        newer.read(source, store.store());
+        newer.read(source, store.storage());
         checkNoGap(newer);
         return newer;
     }

@@ -32,7 +32,7 @@ final class Removal {
 
     /** Removes the object, waits until the removal is durable, and returns whether the object existed. */
     boolean run() {
-        store.store().checkAvailable();
+        store.storage().checkAvailable();
         store.throttle();
         List<DurableObject> live = store.claims().keep(identities);
         return remove(live);
@@ -40,7 +40,7 @@ final class Removal {
 
     /** Appends the tombstone for a removal that a transaction has committed, unless another thread has done so. */
     void complete() {
-        store.store().checkAvailable();
+        store.storage().checkAvailable();
         List<DurableObject> live = store.claims().keep(identities);
         // An object that is still open will be closed by its transaction, which then calls this again.
         if (store.isRemovalPending(identities.get(0)) && live.stream().allMatch(this::isClosedByUnit)) {
@@ -97,9 +97,9 @@ final class Removal {
         if (!found.isEmpty()) {
             existed = true;
             found.keySet().forEach(identity -> store.context().extensions().forEach(each -> each.removing(identity)));
-            long position = store.directory().giveUp(store.store(), found, false);
+            long position = store.directory().giveUp(store.storage(), found, false);
             store.resolver().forget(own);
-            store.store().awaitDurable(position);
+            store.storage().awaitDurable(position);
             store.context().extensions().forEach(StoreExtension::removed);
         }
     }

@@ -94,17 +94,17 @@ public final class StoreBean implements StoreMXBean {
 
     @Override
     public String getWhere() {
-        return store.store().toString();
+        return store.storage().toString();
     }
 
     @Override
     public @Nullable String getOutage() {
-        return store.store().outage();
+        return store.storage().outage();
     }
 
     @Override
     public boolean isEnded() {
-        return !store.store().isStandby() && store.store().failure() != null;
+        return !store.storage().isStandby() && store.storage().failure() != null;
     }
 
     @Override
@@ -149,7 +149,7 @@ public final class StoreBean implements StoreMXBean {
 
     @Override
     public long getSafePosition() {
-        return store.store().durable();
+        return store.storage().durable();
     }
 
     @Override

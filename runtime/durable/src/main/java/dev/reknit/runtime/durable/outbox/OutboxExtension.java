@@ -24,7 +24,7 @@ public final class OutboxExtension implements ObjectExtension {
     @Override
     public void recovered(boolean foundAny) {
         ObjectContext context = owner.context();
-        if (!context.store().store().isStandby()) {
+        if (!context.store().storage().isStandby()) {
             Object self = Objects.requireNonNull(context.object());
             OutboxFields.of(context.type()).forEach(self, (outbox, field) -> outbox.open(owner, self, field));
         }

@@ -73,7 +73,7 @@ final class Homes implements OtherStores {
     private synchronized LocalHome local(String name, @Nullable ClassLoader loader) {
         Store store = stores.get().named(name, loader);
         LocalHome known = local.get(name);
-        if (known == null || known.store().context().store() != store) {
+        if (known == null || known.store().context().storage() != store) {
             DurableStore opened = DurableStore.open(name, store, environment, this, Compactor::new);
             StoreMonitor.install(opened);
             opened.announce(loader);

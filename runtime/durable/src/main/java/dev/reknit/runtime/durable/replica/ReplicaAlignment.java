@@ -100,7 +100,7 @@ final class ReplicaAlignment {
 
     private Source restore(Replica standby) {
         save();
-        if (durable.store().store().failure() == null
+        if (durable.store().storage().failure() == null
                 && !durable.unsaved().pending().hasUnlogged()
                 && (journaled || !enclosed)) {
             return new Source("the store", standby.restore(replicas.birth()));
@@ -111,7 +111,7 @@ final class ReplicaAlignment {
 
     /** Writes the primary's unsaved changes to the journal. A journaled call has already done so at its start. */
     private void save() {
-        if (!journaled && !enclosed && durable.store().store().failure() == null) {
+        if (!journaled && !enclosed && durable.store().storage().failure() == null) {
             durable.calls().beforeCall(log, log.mark());
         }
     }

@@ -66,13 +66,13 @@ public final class LiveRestore {
             try {
                 for (DurableObject each : locked) {
                     if (each.context().state() != ObjectState.READY
-                            || store.store().failure() != null) {
+                            || store.storage().failure() != null) {
                         throw Timeline.refused(
                                 first,
                                 each + " is not being saved: it was released or not recovered, or its store has"
                                         + " failed or is closed");
                     }
-                    store.store().awaitDurable(each.log().last());
+                    store.storage().awaitDurable(each.log().last());
                 }
                 List<PastState> states = find();
                 if (known.size() == locked.size()) {
@@ -129,7 +129,7 @@ public final class LiveRestore {
     private List<PastState> find() {
         Identity identity = first.identity();
         Timeline own =
-                new Timeline(List.of(store.store()), moment, Set.of(), 0, identity).includingPartnersOf(identity);
+                new Timeline(List.of(store.storage()), moment, Set.of(), 0, identity).includingPartnersOf(identity);
         BackupSchedule schedule = BackupExtension.scheduleOf(store.context());
         if (schedule == null || hasAll(own)) {
             return load(own, own.withPartners(identity));
@@ -138,13 +138,13 @@ public final class LiveRestore {
             try (Archive archive = new ArchiveSearch(
                             backups,
                             backups.sourceOf(
-                                    Objects.requireNonNull(store.store().files())),
+                                    Objects.requireNonNull(store.storage().files())),
                             moment,
                             schedule.keys())
-                    .before(store.store())) {
+                    .before(store.storage())) {
                 Timeline all = archive == null
                         ? own
-                        : archive.timeline(store.store(), identity).includingPartnersOf(identity);
+                        : archive.timeline(store.storage(), identity).includingPartnersOf(identity);
                 return load(all, all.withPartners(identity));
             } catch (IOException e) {
                 throw StoreException.on("Cannot read the backups in " + backups, e);
@@ -219,14 +219,14 @@ public final class LiveRestore {
             }
             UnitRecord unit = ObjectImport.restoring(
                     objects.stream().map(RestoredObject::prepare).toList());
-            position = store.store().append(RecordType.UNIT, unit::write, Durability.ASYNC);
+            position = store.storage().append(RecordType.UNIT, unit::write, Durability.ASYNC);
             store.index().unit(position, unit);
         } catch (RuntimeException | Error failure) {
             objects.forEach(each -> each.rollBack(failure));
             throw new StoreException(first + " was not restored: " + failure.getMessage(), failure);
         }
         objects.forEach(RestoredObject::keep);
-        store.store().awaitDurable(position);
+        store.storage().awaitDurable(position);
         store.report(StoreCode.RESTORE_COMPLETED, store, moment.time(), StoreRestore.some(identities), undo);
         return new RestorePoints.Restored(identities, undo);
     }

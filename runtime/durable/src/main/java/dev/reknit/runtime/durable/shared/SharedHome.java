@@ -470,7 +470,7 @@ public final class SharedHome extends StoreHome implements Viewed {
      * reloads it.
      */
     private boolean hasFailed() {
-        return held.values().stream().anyMatch(each -> each.store.store().failure() != null);
+        return held.values().stream().anyMatch(each -> each.store.storage().failure() != null);
     }
 
     private long sum(ToLongFunction<StoreBean> value) {

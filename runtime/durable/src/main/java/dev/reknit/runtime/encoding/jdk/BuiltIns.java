@@ -32,7 +32,8 @@ public enum BuiltIns {
      * durable state. Remove a type from here when it gets a serializer. A constant, so that the weaver does not load
      * this class.
      */
-    public static final String UNSUPPORTED = "Ljava/(net/(URL|Inet\\w*Address)|nio/\\w+Buffer|lang/Class|sql/(?!(Date|Time|Timestamp|JDBCType)[;<])\\w+"
+    public static final String UNSUPPORTED =
+            "Ljava/(net/(URL|Inet\\w*Address)|nio/\\w+Buffer|lang/Class|sql/(?!(Date|Time|Timestamp|JDBCType)[;<])\\w+"
                     + "|security/SecureRandom|util/(\\w*Calendar|TimeZone|Properties|WeakHashMap"
                     + "|concurrent/(\\w*Blocking\\w+|atomic/(Atomic\\w+Array|Atomic\\w+Reference|DoubleAdder))))[;<]";
 

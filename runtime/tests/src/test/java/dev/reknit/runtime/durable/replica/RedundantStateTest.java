@@ -294,7 +294,9 @@ class RedundantStateTest {
             saved.add(1);
         }
         Checkpoints.checkpoint(saved);
-        assertThat(DurableObject.of(saved).store().store().first()).as("pruned").isGreaterThan(50);
+        assertThat(DurableObject.of(saved).store().storage().first())
+                .as("pruned")
+                .isGreaterThan(50);
         restart();
         new Saved(0).add(1);
 
