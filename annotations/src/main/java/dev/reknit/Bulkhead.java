@@ -26,10 +26,11 @@ import java.time.temporal.ChronoUnit;
  * order of arrival, on a scheduler thread.
  *
  * <p>An attempt that timed out or was cancelled keeps its permit until its thread has finished or its stage completes,
- * at most for the {@link #gracePeriod()}. A plain {@code CompletableFuture} without dependents is cancelled only then,
- * because cancellation would complete it without stopping its work.
+ * at most for the {@link #gracePeriod()}. A plain {@code CompletableFuture} without dependents is not cancelled,
+ * because that would complete it without stopping its work.
  *
- * <p>A call inside a call that the same bulkhead has admitted belongs to that call, and takes no second permit.
+ * <p>A call inside a call that the same bulkhead has admitted belongs to that call, and uses its permit.
+ * Asynchronous inner calls use that permit one at a time; the others need permits of their own.
  *
  * <p>On a class or interface, it applies to every instance method that is not private, abstract or synthetic, each with
  * its own permits. A method annotation replaces the class annotation. Subclasses and implementations inherit it for the

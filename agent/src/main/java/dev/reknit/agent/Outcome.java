@@ -61,7 +61,7 @@ final class Outcome {
     }
 
     /**
-     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied, or saved
+     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied, idempotency, or saved
      * state. Problems with rules are logged because a rule is not written beside the code that it affects.
      */
     private void doubtful(ClassLoader loader, Problem problem, ClassReport of) {
@@ -74,7 +74,10 @@ final class Outcome {
             }
         }
         WeaveCode code = problem.code();
-        if (problem.message().startsWith("not applied") || isAboutSavedState(problem, of)) {
+        if (problem.message().startsWith("not applied")
+                || code == WeaveCode.IDEMPOTENCY_UNDECLARED
+                || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
+                || isAboutSavedState(problem, of)) {
             String reason = code == null
                     ? problem.line()
                     : code.with(problem.member(), problem.attribute(), problem.line())

@@ -629,8 +629,7 @@ public final class Run {
      * Returns a copy of a plain future, so that the policies cancel the copy instead of the original. The copy is
      * needed if the future's value must be closed, or a permit must be released when the future completes. Cancelling a
      * plain future that has no dependents does not stop its work, but hides its value and its completion. Cancelling
-     * Feign's future drops the response in the same way, and a minimal stage cannot be cancelled. A future that only a permit waits for is cancelled when the
-     * bulkhead's grace period is over.
+     * Feign's future drops the response in the same way, and a minimal stage cannot be cancelled.
      */
     private @Nullable Object keepingLateValue(@Nullable Object result) {
         UnfinishedWork work = unfinishedWork;
@@ -642,7 +641,7 @@ public final class Run {
                                 && future.getNumberOfDependents() == 0))) {
             var unused = future.thenAccept(this::track);
             if (work != null) {
-                work.add(future, !way.hasCloseableValues() && future.getClass() == CompletableFuture.class);
+                work.add(future);
             }
             return future.toCompletableFuture().copy();
         }

@@ -76,10 +76,11 @@ class ColdStartTest {
             config.SyntheticAnnotation config.SyntheticAnnotation$1 config.SyntheticAnnotation$Attribute config.Target
             config.Texts config.Texts$Text config.UnreachedDurations config.UnreachedDurations$Values config.Validity
             config.Values config.Values$Classes config.WorkingFile config.WorkingFile$Stamp event.ConfigurationEvent
-            event.ConfigurationEvent$Doubtful event.EventCode internal.ForeignFailures internal.Providers
-            internal.Providers$Bundled time.Scheduler$Cancellable time.SystemTime$Timer ~BackedUp ~Bulkhead
-            ~BulkheadException ~Classify ~Configured ~Fallback ~Hedge ~Idempotent ~InUnit ~LeaderOnly ~Locked ~Probe
-            ~RateLimit ~RateLimitException ~Redundant ~RetryAfter ~Timeout ~TimeoutException
+            event.ConfigurationEvent$Doubtful event.EventCode internal.Compatibility internal.ForeignFailures
+            internal.MaxAttempts internal.Providers internal.Providers$Bundled time.Scheduler$Cancellable
+            time.SystemTime$Timer ~BackedUp ~Bulkhead ~BulkheadException ~Classify ~Configured ~Fallback ~Hedge
+            ~Idempotent ~InUnit ~LeaderOnly ~Locked ~Probe ~RateLimit ~RateLimitException ~Redundant ~RetryAfter
+            ~Timeout ~TimeoutException
             """;
 
     /** In addition, for a failed attempt and its log lines. */

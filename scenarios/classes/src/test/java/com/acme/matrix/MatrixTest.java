@@ -169,10 +169,9 @@ class MatrixTest {
     }
 
     @EachPlace
-    void bulkhead(Place place) throws Exception {
+    void bulkhead(Place place) {
         Cell cell = place.make();
         OtherCaller other = new OtherCaller();
-        assertThat(cell.call(() -> cell.call(() -> cell.call(() -> "nested")))).isEqualTo("nested");
         Callable<String> third = () -> other.call(() -> cell.call(() -> "third"));
         assertThatThrownBy(() -> cell.call(() -> other.call(() -> cell.call(third))))
                 .isInstanceOf(BulkheadException.class);

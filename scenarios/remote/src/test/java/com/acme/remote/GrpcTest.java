@@ -219,6 +219,8 @@ class GrpcTest {
             strings = {
                 "Decompressed gRPC message exceeds maximum size 10",
                 "message too large 100 > 10",
+                "grpc: received message after decompression larger than max 4",
+                "received metadata size exceeds hard limit (9 vs. 8)",
                 "Response header metadata larger than 8192: 9000",
                 "grpc: received message larger than max (5000 vs. 4096)"
             })

@@ -29,8 +29,7 @@ final class SharedPolicies {
                 if (!called.isEmpty()) {
                     problems.warning(
                             new Subject(type, outer.method(), null, own.values(), index),
-                            "calls " + called.get(0).method().display() + ", which shares its " + consequence
-                                    + "; annotate only one of them");
+                            "calls " + called.get(0).method().display() + ", which shares its " + consequence);
                 }
             }
         }
@@ -39,10 +38,10 @@ final class SharedPolicies {
 
     private static String consequence(PolicyAnnotation policy) {
         return switch (policy) {
-            case CIRCUIT_BREAKER ->
-                "breaker: the inner call belongs to the outer one, and only the outer outcome counts";
-            case BULKHEAD -> "bulkhead: the inner call belongs to the outer one, and takes no permit";
-            case RATE_LIMIT -> "rate limit: one call takes permits twice, and can be rejected halfway";
+            case CIRCUIT_BREAKER -> "breaker: only the outcome of the outer call counts; annotate only one of them";
+            case BULKHEAD -> "bulkhead: the inner call uses the permit of the outer one; annotate only one of them";
+            case RATE_LIMIT ->
+                "rate limit: one call takes permits twice, and can be rejected halfway; annotate only one of them";
             default -> "";
         };
     }

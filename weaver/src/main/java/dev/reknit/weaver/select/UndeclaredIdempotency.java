@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class UndeclaredIdempotency {
     private static final Type HTTP_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/HttpFailures");
     private static final String PROBE = "Ldev/reknit/Probe;";
-    private static final String DECLARE =
-            "add @Idempotent if executing the request twice is safe, as for a GET, and otherwise @Idempotent(false)";
 
     private final ClassPlan plan;
     private final ClassModel type;
@@ -97,7 +95,8 @@ final class UndeclaredIdempotency {
                     WeaveCode.IDEMPOTENCY_UNDECLARED,
                     subject(method, classify.values()),
                     "has no request among its arguments or in its result, so a search of its code would decide whether"
-                            + " a call is repeated; " + DECLARE);
+                            + " a call is repeated; add @Idempotent if executing the request twice is safe, as for a GET,"
+                            + " and otherwise @Idempotent(false)");
         }
     }
 
@@ -117,8 +116,9 @@ final class UndeclaredIdempotency {
                     WeaveCode.IDEMPOTENCY_UNDECLARED,
                     new Subject(type, null, pool.field(), pool.applied().values(), index),
                     "cannot read the request of " + String.join(", ", undeclared)
-                            + ", so a search of the members' code would decide whether a call fails over; on each such"
-                            + " method, or on the field, " + DECLARE);
+                            + ", so a search of the members' code would decide whether a call fails over; add @Idempotent to the"
+                            + " field or to each such method if executing the request twice is safe, and otherwise"
+                            + " @Idempotent(false)");
         }
     }
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires and releases a permit for each attempt of one call. An attempt within an attempt that has a permit of the
- * same bulkhead acquires none; it is unfinished work of the enclosing attempt instead.
+ * same bulkhead uses that permit, as unfinished work of the enclosing attempt. Asynchronous attempts use it one at a
+ * time; the others take a free permit, or wait for whichever permit comes first.
  */
 final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     private static final long NOTHING = Admission.QUIET;
@@ -37,7 +38,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     private @Nullable QueuedCall queued;
 
     /** Tells the enclosing attempt that the work of this attempt has ended; null unless this attempt is nested. */
-    private @Nullable CompletableFuture<@Nullable Void> nested;
+    private @Nullable Runnable nested;
 
     /** The release of the attempt's permit after an enclosing deadline; null if none is scheduled. */
     private @Nullable OverduePermit overdue;
@@ -58,7 +59,10 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
         this.run = run;
         this.enclosingDeadline = run.method().asynchronous() ? Deadline.current() : Deadline.NONE;
         if (ticket == Admission.QUIET) {
-            boolean unused = joinEnclosing();
+            AdmittedAttempt enclosing = policy.enclosing(permits);
+            if (enclosing != null) {
+                join(enclosing, false);
+            }
         } else if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT) {
             this.ticket = ticket;
             begin(AdmissionStack.take(permits.id));
@@ -71,27 +75,41 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
         run.unfinishedWork(next.work());
     }
 
-    /** Makes the attempt a part of the enclosing attempt that has a permit; returns false if there is none. */
-    private boolean joinEnclosing() {
-        AdmittedAttempt enclosing = policy.enclosing(permits);
-        if (enclosing != null) {
-            nested = new CompletableFuture<>();
-            enclosing.work().add(nested);
-            begin(new AdmittedAttempt(permits.id));
-            accepted(0);
-        }
-        return enclosing != null;
+    /** Makes the attempt a part of an enclosing attempt that has a permit. */
+    private void join(AdmittedAttempt enclosing, boolean borrowed) {
+        nested = share(enclosing, borrowed);
+        begin(new AdmittedAttempt(permits.id));
+        accepted(0);
+    }
+
+    /** Keeps the permit of an enclosing attempt in use, until the result is run. */
+    private static Runnable share(AdmittedAttempt enclosing, boolean borrowed) {
+        CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+        enclosing.work().add(ended);
+        return () -> {
+            if (borrowed) {
+                enclosing.giveBack();
+            }
+            ended.complete(null);
+        };
     }
 
     @Override
     public @Nullable CompletionStage<?> before() {
-        if (joinEnclosing()) {
+        AdmittedAttempt enclosing = policy.enclosing(permits);
+        if (enclosing != null && (!policy.queues() || enclosing.borrow())) {
+            join(enclosing, policy.queues());
             return null;
         }
         waitsSinceNanos = now();
         int cell = permits.take();
         if (cell == StripedPermits.NONE && policy.queues()) {
-            queued = policy.queue(permits);
+            QueuedCall call = policy.queue(permits);
+            queued = call;
+            if (enclosing != null) {
+                // The enclosing attempts may hold all permits, and wait for this call.
+                enclosing.offerTo(() -> !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, true)));
+            }
         } else {
             ticket = permits.ticket(cell == StripedPermits.NONE ? policy.park(permits) : cell);
             accepted(now() - waitsSinceNanos);
@@ -164,14 +182,22 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
         if (release instanceof Release) {
             permits.linger(1);
         }
-        work.whenEnded(release, run.environment().scheduler(), policy.graceNanos());
+        long grace = policy.graceNanos();
+        work.whenEnded(
+                release,
+                expiry -> grace == 0 || grace == Long.MAX_VALUE
+                        ? () -> {}
+                        : run.environment().scheduler().schedule(grace, expiry)::cancel);
+        if (grace == 0) {
+            work.end();
+        }
     }
 
     /** Ends the attempt, and returns the action that releases its permit; null if it has none. */
     private @Nullable Runnable handOver(boolean failed) {
         long held = settleTicket();
         boolean wasOverdue = overdue != null && !overdue.cancel();
-        CompletableFuture<@Nullable Void> within = nested;
+        Runnable within = nested;
         ticket = NOTHING;
         overdue = null;
         nested = null;
@@ -179,7 +205,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
         run.unfinishedWork(null);
         if (within != null) {
             return () -> {
-                within.complete(null);
+                within.run();
                 released.run();
             };
         }
@@ -238,6 +264,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
         // ends.
         accepted(call.grantedNanos() - waitsSinceNanos);
         sinceNanos = call.grantedNanos();
-        return call.ticket();
+        nested = call.loan();
+        return nested == null ? call.ticket() : NOTHING;
     }
 }

@@ -86,7 +86,7 @@ final class BulkheadPolicy implements Policy {
         public long enter(@Nullable Object self, @Nullable Object key) {
             long[] stack = AdmissionStack.ofThread();
             if (policy.isNested(stack, permits)) {
-                return QUIET;
+                return policy.enterNested();
             }
             int cell = permits.takeQuickly();
             if (cell == StripedPermits.NONE) {
@@ -120,6 +120,14 @@ final class BulkheadPolicy implements Policy {
     /** Returns whether the thread is within an attempt that has one of the permits. */
     boolean isNested(long[] stack, Permits permits) {
         return AdmissionStack.contains(stack, permits.id) && nests;
+    }
+
+    /** Returns the ticket of a nested first attempt. An asynchronous one must borrow the permit through its layer. */
+    long enterNested() {
+        if (queues()) {
+            throw Detour.TAKEN;
+        }
+        return Admission.QUIET;
     }
 
     /** Returns the enclosing attempt that has one of the permits; null if there is none. */

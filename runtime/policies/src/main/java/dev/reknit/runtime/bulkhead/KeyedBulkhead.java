@@ -34,7 +34,7 @@ final class KeyedBulkhead implements Admission {
             long[] stack = AdmissionStack.ofThread();
             if (policy.isNested(stack, permits)) {
                 compartment.unpin();
-                return QUIET;
+                return policy.enterNested();
             }
             int cell = permits.take();
             if (cell != StripedPermits.NONE) {

@@ -24,6 +24,9 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
 
     private long grantedNanos;
 
+    /** Returns the permit of an enclosing attempt; null unless that permit was taken. Published like the ticket. */
+    private @Nullable Runnable loan;
+
     QueuedCall(Permits permits, Scheduler scheduler, Clock clock) {
         this.permits = permits;
         this.clock = clock;
@@ -56,6 +59,33 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
         if (!complete(null)) {
             permits.give(where);
         }
+    }
+
+    /**
+     * Leaves the queue, and continues with the permit of an enclosing attempt. Returns false if it no longer waits.
+     *
+     * @param lender lends the permit, and supplies the action that returns it
+     */
+    boolean borrow(Supplier<Runnable> lender) {
+        if (!permits.withdraw(this)) {
+            return false;
+        }
+        stopExpiry();
+        Runnable giveBack = lender.get();
+        scheduler.schedule(0, () -> {
+            loan = giveBack;
+            grantedNanos = clock.nanoTime();
+            if (!complete(null)) {
+                giveBack.run();
+            }
+        });
+        return true;
+    }
+
+    /** Returns the action that returns a borrowed permit; null if the permit is its own. Valid after completion. */
+    @Nullable
+    Runnable loan() {
+        return loan;
     }
 
     /** Stops waiting. Returns false if a permit was already granted, which the caller must then release. */

@@ -184,7 +184,7 @@ final class BreakerPolicy implements Policy {
     }
 
     /**
-     * Records the outcome of an attempt that belongs to an enclosing attempt. The breaker counts only a failure that
+     * Records the outcome of an attempt that belongs to an enclosing attempt. The breaker counts only an outcome that
      * comes after the success of the enclosing attempt, which therefore has not waited for it.
      */
     void endedWithin(AdmittedAttempt enclosing, Breaker breaker, Run run) {
@@ -193,11 +193,13 @@ final class BreakerPolicy implements Policy {
         }
         boolean failed = isFailure(run);
         meters.ended(!failed);
-        if (failed && enclosing.hasSucceeded() && breaker.state() == BreakerState.CLOSED) {
+        if (enclosing.hasSucceeded() && breaker.state() == BreakerState.CLOSED) {
             long ticket = breaker.enter(clock());
             if (ticket != Breaker.REJECTED) {
-                remember(breaker, run);
-                breaker.ended(ticket, true, clock());
+                if (failed) {
+                    remember(breaker, run);
+                }
+                breaker.ended(ticket, failed, clock());
             }
         }
     }

@@ -38,7 +38,7 @@ public final class GrpcFailures implements Classifier {
 
     /** The descriptions with which gRPC for Java, Go and C reports its size limits for messages and metadata. */
     private static final Pattern TOO_LARGE = Pattern.compile(
-            "gRPC message exceeds maximum size|^message too large \\d|metadata larger than \\d|larger than max \\(");
+            "gRPC message exceeds maximum size|^message too large \\d|metadata larger than \\d|larger than max\\b|size exceeds hard limit");
 
     /** Creates the classifier. */
     public GrpcFailures() {}

@@ -65,8 +65,6 @@ final class StageHedgeLayer implements Layer {
         public void stop(CompletionStage<?> attempt) {
             if (policy.stopsLoser()) {
                 Stages.cancel(attempt, true);
-            } else if (work != null) {
-                work.detach();
             }
         }
     }

@@ -1,5 +1,9 @@
 package dev.reknit.runtime.internal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +17,14 @@ public final class AdmittedAttempt {
     private final long id;
     private final UnfinishedWork work = new UnfinishedWork();
     private volatile boolean succeeded;
+
+    /** Whether an asynchronous call within this attempt uses its permit. */
+    @GuardedBy("this")
+    private boolean lent;
+
+    /** The calls that wait for that permit; null before the first. */
+    @GuardedBy("this")
+    private @Nullable Queue<BooleanSupplier> borrowers;
 
     /** A layer whose policy admits attempts. */
     public interface Source {
@@ -37,6 +49,39 @@ public final class AdmittedAttempt {
     /** Returns the work that keeps the admission in use. */
     public UnfinishedWork work() {
         return work;
+    }
+
+    /** Lends the permit to the caller, who must {@link #giveBack} it. Returns false if it is already lent. */
+    public synchronized boolean borrow() {
+        boolean free = !lent;
+        lent = true;
+        return free;
+    }
+
+    /**
+     * Offers the permit to a borrower as soon as it is free.
+     *
+     * @param borrower returns whether it accepts the permit
+     */
+    public void offerTo(BooleanSupplier borrower) {
+        synchronized (this) {
+            borrowers = borrowers == null ? new ArrayDeque<>() : borrowers;
+            borrowers.add(borrower);
+        }
+        if (borrow()) {
+            giveBack();
+        }
+    }
+
+    /** Passes the lent permit to the next borrower that accepts it, if any. */
+    public void giveBack() {
+        BooleanSupplier next;
+        do {
+            synchronized (this) {
+                next = borrowers == null ? null : borrowers.poll();
+                lent = next != null;
+            }
+        } while (next != null && !next.getAsBoolean());
     }
 
     /** Ends the attempt, unless it has unfinished work. Returns whether it has ended. */

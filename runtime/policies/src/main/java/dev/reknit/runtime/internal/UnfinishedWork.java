@@ -1,29 +1,28 @@
 package dev.reknit.runtime.internal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.runtime.time.Scheduler;
-import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks work that was started under one permit and may continue after the attempt has its outcome, such as the losing
  * attempt of a hedge, or a future that cancellation would not stop. The tracking ends when all stages have completed,
- * or when the grace period is over. Thread-safe.
+ * or when the grace period is over. The work itself is never stopped. Thread-safe.
  */
 public final class UnfinishedWork {
     /** The stages that have not completed; null before the first. */
     @GuardedBy("this")
-    private @Nullable List<Watched> running;
+    private @Nullable List<CompletionStage<?>> running;
 
     @GuardedBy("this")
     private @Nullable Runnable atEnd;
 
     @GuardedBy("this")
-    private @Nullable Cancellable timer;
+    private @Nullable Runnable cancelTimer;
 
     /** Written under the lock. */
     private volatile boolean ended;
@@ -33,31 +32,14 @@ public final class UnfinishedWork {
 
     /** Adds work that ends when a stage completes. Has no effect once the tracking has ended. */
     public void add(CompletionStage<?> stage) {
-        add(stage, false);
-    }
-
-    /**
-     * Adds work that ends when a stage completes. Has no effect once the tracking has ended.
-     *
-     * @param cancels whether the stage is cancelled if it outlasts the grace period
-     */
-    public void add(CompletionStage<?> stage, boolean cancels) {
-        Watched watched = new Watched(stage, cancels);
         synchronized (this) {
             if (ended) {
                 return;
             }
             running = running == null ? new ArrayList<>(2) : running;
-            running.add(watched);
+            running.add(stage);
         }
-        stage.whenComplete((value, failure) -> completed(watched));
-    }
-
-    /** Exempts the stages that were added so far from the cancellation at the end of the grace period. */
-    public synchronized void detach() {
-        if (running != null) {
-            running.forEach(each -> each.cancels = false);
-        }
+        stage.whenComplete((value, failure) -> completed(stage));
     }
 
     /** Returns whether the tracking has ended. */
@@ -70,7 +52,7 @@ public final class UnfinishedWork {
         // A future runs its listeners in any order, so this method may be called for a completed stage before this
         // class's own listener has run.
         if (running != null) {
-            running.removeIf(Watched::isDone);
+            running.removeIf(UnfinishedWork::isDone);
         }
         if (running == null || running.isEmpty()) {
             ended = true;
@@ -81,57 +63,52 @@ public final class UnfinishedWork {
     /**
      * Runs an action once all work has ended, or when the grace period is over. Call this method at most once.
      *
-     * @param graceNanos the grace period; {@link Long#MAX_VALUE} for no limit
+     * @param timer schedules a task for the end of the grace period, and returns the action that cancels it
      */
-    public void whenEnded(Runnable action, Scheduler scheduler, long graceNanos) {
+    public void whenEnded(Runnable action, UnaryOperator<Runnable> timer) {
         synchronized (this) {
             atEnd = action;
-            if (!endIfIdle() && graceNanos > 0) {
-                timer = graceNanos == Long.MAX_VALUE ? null : scheduler.schedule(graceNanos, new Expiry());
+            if (!endIfIdle()) {
+                cancelTimer = timer.apply(new Expiry());
                 return;
             }
         }
-        end(true);
+        end();
     }
 
-    private void completed(Watched watched) {
+    private void completed(CompletionStage<?> stage) {
         synchronized (this) {
-            if (running == null || !running.remove(watched) || atEnd == null || !endIfIdle()) {
+            if (running == null || !running.remove(stage) || atEnd == null || !endIfIdle()) {
                 return;
             }
         }
-        end(false);
+        end();
     }
 
-    /** Ends the tracking. The action and the cancellations run without the lock, since they run application code. */
-    private void end(boolean cancels) {
+    /** Ends the tracking at once. The action runs without the lock, since it may run application code. */
+    public void end() {
         Runnable action;
-        Cancellable pending;
-        List<Watched> left;
+        Runnable pending;
         synchronized (this) {
             ended = true;
             action = atEnd;
-            pending = timer;
-            left = running;
+            pending = cancelTimer;
             atEnd = null;
-            timer = null;
+            cancelTimer = null;
             running = null;
         }
         if (pending != null) {
-            pending.cancel();
+            pending.run();
         }
         if (action != null) {
             action.run();
-        }
-        if (cancels && left != null) {
-            left.forEach(Watched::cancel);
         }
     }
 
     private final class Expiry implements BackgroundTask {
         @Override
         public void run() {
-            end(true);
+            end();
         }
 
         @Override
@@ -140,27 +117,11 @@ public final class UnfinishedWork {
         }
     }
 
-    private static final class Watched {
-        private final CompletionStage<?> stage;
-        private volatile boolean cancels;
-
-        Watched(CompletionStage<?> stage, boolean cancels) {
-            this.stage = stage;
-            this.cancels = cancels;
-        }
-
-        boolean isDone() {
-            try {
-                return stage instanceof CompletableFuture<?> future && future.isDone();
-            } catch (UnsupportedOperationException minimalStage) {
-                return false;
-            }
-        }
-
-        void cancel() {
-            if (cancels) {
-                stage.toCompletableFuture().cancel(true);
-            }
+    private static boolean isDone(CompletionStage<?> stage) {
+        try {
+            return stage instanceof CompletableFuture<?> future && future.isDone();
+        } catch (UnsupportedOperationException minimalStage) {
+            return false;
         }
     }
 }

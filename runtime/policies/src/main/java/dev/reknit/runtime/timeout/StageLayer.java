@@ -5,7 +5,6 @@ import dev.reknit.runtime.FutureInterface;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
-import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,10 +70,6 @@ final class StageLayer implements Layer {
     }
 
     private void timeUp(CompletionStage<?> attempt) {
-        UnfinishedWork work = run.unfinishedWork();
-        if (work != null && !policy.endsAttempts()) {
-            work.detach();
-        }
         run.abandon(this, attempt);
         if (policy.endsAttempts()) {
             Stages.cancel(attempt, true);

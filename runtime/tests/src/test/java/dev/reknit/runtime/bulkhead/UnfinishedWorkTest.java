@@ -179,7 +179,7 @@ class UnfinishedWorkTest {
     }
 
     @Test
-    void lostReplies_areCancelledAfterTheGracePeriod_andCallsSucceedAgain(VirtualTime time) {
+    void lostReplies_releaseTheirPermitsAfterTheGracePeriod_andCallsSucceedAgain(VirtualTime time) {
         Replies replies = new Replies();
         for (int i = 0; i < 4; i++) {
             var unused = replies.request();
@@ -189,7 +189,7 @@ class UnfinishedWorkTest {
         assertThat(replies.pending).hasSize(4).noneMatch(CompletableFuture::isDone);
 
         time.advance(Duration.ofMillis(500));
-        assertThat(replies.pending.subList(0, 4)).allMatch(CompletableFuture::isCancelled);
+        assertThat(replies.pending.subList(0, 4)).noneMatch(CompletableFuture::isDone);
         replies.pending.get(4).complete("pong");
         assertThat(queued).isCompletedWithValue("pong");
     }

@@ -19,6 +19,7 @@ import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -195,6 +196,63 @@ class NestedCallsTest {
             reply.complete("");
             assertThat(call.isCompletedExceptionally()).isEqualTo(i == 0);
         }
+    }
+
+    @CircuitBreaker(scope = BreakerScope.CLASS)
+    @Bulkhead(value = 3, waitingTaskQueue = 50, scope = BreakerScope.CLASS)
+    static class Mail {
+        final List<CompletableFuture<String>> running = new ArrayList<>();
+
+        CompletableFuture<Void> sendAll(int count) {
+            CompletableFuture<?>[] sends = new CompletableFuture<?>[count];
+            Arrays.setAll(sends, any -> send());
+            return CompletableFuture.allOf(sends);
+        }
+
+        void startAll(int count) {
+            for (int i = 0; i < count; i++) {
+                var unused = send();
+            }
+        }
+
+        CompletableFuture<String> send() {
+            running.add(new CompletableFuture<>());
+            return running.get(running.size() - 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void parallelInnerCalls_stayWithinTheLimit_evenIfTheirCallersHoldAllPermits(int callers, VirtualTime time) {
+        Mail mail = new Mail();
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        for (int i = 1; i <= callers; i++) {
+            calls.add(mail.sendAll(i < callers ? 1 : 30));
+        }
+        for (int left = 29 + callers; left > 0; left--) {
+            assertThat(mail.running).hasSize(Math.min(3, left));
+            mail.running.remove(mail.running.size() - 1).complete("sent");
+            time.advance(Duration.ZERO);
+        }
+        assertThat(calls).allMatch(CompletableFuture::isDone);
+        assertThat(Environment.current().view().bulkheads().get(0).running()).isZero();
+    }
+
+    @Test
+    void innerCallsThatOutliveTheOuter_countWithTheirSuccessesToo(VirtualTime time) {
+        Mail mail = new Mail();
+        for (int round = 0; round < 20; round++) {
+            mail.startAll(10);
+            for (int i = 0; i < 10; i++) {
+                CompletableFuture<String> send = mail.running.remove(0);
+                assertThat(i < 2 ? send.completeExceptionally(new IllegalStateException()) : send.complete("sent"))
+                        .isTrue();
+                time.advance(Duration.ZERO);
+            }
+        }
+        assertThat(breaker())
+                .extracting(BreakerView::opened, BreakerView::failures)
+                .containsExactly(0L, 40L);
     }
 
     static class Tenants {
