@@ -81,6 +81,13 @@ public final class RestoreCommand extends RepositoryCommand {
             description = "The site that the store is shipped to, whose journal continues the backups up to --at.")
     private @Nullable BackupTarget site;
 
+    @Option(
+            names = "--history",
+            paramLabel = "ID",
+            description =
+                    "The history that --at refers to, if two were in use then: an id from reknit backups, or original.")
+    private @Nullable String history;
+
     @Option(names = "--verify", description = "Restores into a temporary folder, and reports how long it took.")
     private boolean verify;
 
@@ -138,8 +145,12 @@ public final class RestoreCommand extends RepositoryCommand {
                 StoreRestore restore = new StoreRestore(backups, newest.source(), arguments.keys())
                         .replacing(replace)
                         .alone(alone)
-                        .continuing(continues);
+                        .continuing(continues)
+                        .inHistory(history);
                 restoreStore(shipped == null ? restore : restore.using(shipped), backups, all, place, progress);
+            }
+            if (moment == null && path.isEmpty() && !choice.isExplicit()) {
+                noteLaterCalls(newest);
             }
         } else if (key != null
                 || alone
@@ -155,11 +166,25 @@ public final class RestoreCommand extends RepositoryCommand {
         }
     }
 
+    /** The newest backup at a site is usually older than the store that was shipped there. */
+    private void noteLaterCalls(Backup restored) {
+        try (Standby shipped = target.site()) {
+            if (shipped != null
+                    && shipped.histories().stream()
+                            .limit(1)
+                            .anyMatch(each -> each.info().lastRecord() > restored.position())) {
+                lines.add(
+                        "The site has later records, which a start of this store abandons. To keep them, run instead: reknit takeover");
+            }
+        }
+    }
+
     /** Opens the site whose journal may continue the backups; null if there is none, or no moment is restored. */
     private @Nullable Standby openSite(@Nullable PointInTime moment) {
-        if (site != null && moment == null) {
+        if ((site != null || history != null) && moment == null) {
             throw new ParameterException(
-                    spec.commandLine(), "--site needs --at. For the newest state of a site, see: reknit takeover");
+                    spec.commandLine(),
+                    "--site and --history need --at. For the newest state of a site, see: reknit takeover");
         }
         Standby shipped = moment == null ? null : (site == null ? target : site).site();
         if (site != null && shipped == null) {

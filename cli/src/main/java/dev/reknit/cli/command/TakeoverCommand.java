@@ -142,7 +142,7 @@ public final class TakeoverCommand implements Callable<Integer> {
                             arguments.json
                                     ? Json.of(Map.of("position", position))
                                     : "Took over at position " + position
-                                            + ". The former primary is not fenced: make sure that it stays down.");
+                                            + ". The former primary is not fenced: make sure that it stays down, and ship to a new site.");
             return 0;
         }
     }

@@ -291,6 +291,107 @@ class AfterRestoreTest {
     }
 
     @Test
+    void standbyThatIsPromotedAsItIs_doesNotContinueAtTheSite() {
+        Path standby = service.newFolder();
+        run(0, "standby", service.site, "--to", standby, "--once");
+        service.reknit(0, "takeover", service.site, "--to", standby, "--as-is");
+        sellTwice(2);
+
+        service.folder = standby;
+        assertThatThrownBy(service::load).hasMessageContaining("cannot be shipped");
+    }
+
+    private Path copyFiles() throws IOException {
+        Path copy = Files.createDirectory(service.newFolder());
+        for (Path each : files(service.folder, "")) {
+            Files.copy(each, copy.resolve(each.getFileName()));
+        }
+        return copy;
+    }
+
+    @Test
+    void replacedStoreThatIsOlderThanTheSite_doesNotEndTheJournal() throws IOException {
+        sellTwice(2);
+        Path snapshot = copyFiles();
+        Moment moment = sellTwice(3);
+        Files.move(service.folder, service.newFolder());
+        Files.move(snapshot, service.folder);
+
+        service.reknit(
+                0,
+                "restore",
+                service.backups,
+                "--site",
+                service.site,
+                "--to",
+                service.folder,
+                "--replace",
+                "--at",
+                moment.time());
+
+        service.expect(moment.sales());
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void formerPrimary_doesNotReachAMomentAfterTheTakeover() {
+        sellTwice(2);
+        Path first = service.folder;
+        service.folder = service.newFolder();
+        service.reknit(0, "takeover", service.site, "--to", service.folder);
+        service.with("backup.every", "0s");
+        Moment moment = sellTwice(3);
+
+        assertThat(service.reknit(
+                        1, "restore", service.backups, "--to", first, "--replace", "--at", moment.time(), "--dry-run"))
+                .contains("was not reached", "--site");
+        service.reknit(
+                0,
+                "restore",
+                service.backups,
+                "--site",
+                service.site,
+                "--to",
+                first,
+                "--replace",
+                "--at",
+                moment.time());
+        assertThat(ShippedShops.salesIn(first, service.keys)).isEqualTo(moment.sales());
+    }
+
+    @Test
+    void journalOfAFileCopy_isNotTakenForThatOfItsOriginal() throws IOException {
+        Path staging = copyFiles();
+        Files.move(service.folder, service.newFolder());
+        service.folder = staging;
+        service.with("ship.to", "").with("backup.every", "0s");
+        Moment moment = sellTwice(2);
+
+        service.reknit(3, "restore", service.backups, "--to", staging, "--replace", "--at", moment.time());
+    }
+
+    @Test
+    void originalThatRunsOnBesideARestoredStore_needsTheHistoryToBeNamed() {
+        Path restored = service.newFolder();
+        service.reknit(0, "restore", service.backups, "--to", restored, "--continue");
+        service.reknit(0, "backup", restored, "--to", service.backups);
+        Moment moment = sellTwice(2);
+        backUp();
+
+        assertThat(service.reknit(3, "restore", service.backups, "--verify", "--at", moment.time()))
+                .contains("--history");
+        assertRestores(moment, service.backups, "--history", "original");
+    }
+
+    @Test
+    void newestBackupOfASite_namesItsLaterRecords() {
+        sellTwice(2);
+
+        assertThat(service.reknit(0, "restore", service.site, "--to", service.newFolder()))
+                .contains("reknit takeover");
+    }
+
+    @Test
     void formerPrimaryThatIsRestored_shipsAgain() {
         Moment moment = sellTwice(2);
         Path first = service.folder;

@@ -144,7 +144,9 @@ class OperatorYearTest {
     /** No backup has the moment, so the journal comes from the store or the site. */
     private void restoreToARecentMoment() {
         Moment moment = call();
-        Path from = random.nextBoolean() ? service.backups : service.site;
+        // After the store's last call, only the site can show that no takeover has followed.
+        boolean isLast = moment.equals(moments.get(moments.size() - 1));
+        Path from = random.nextBoolean() && !isLast ? service.backups : service.site;
         service.reknit(0, "restore", from, "--to", service.folder, "--replace", "--at", moment.time());
         service.expect(moment.sales());
     }

@@ -69,6 +69,7 @@ public final class StoreRestore {
     private boolean replace;
     private boolean alone;
     private boolean continues;
+    private @Nullable String declaredHistory;
     private List<JournalCopy> shipped = List.of();
     private @Nullable Folder replaced;
     private @Nullable Instant reached;
@@ -106,6 +107,12 @@ public final class StoreRestore {
      */
     public StoreRestore continuing(boolean does) {
         continues = does;
+        return this;
+    }
+
+    /** Selects the history of the moment by its id, or by {@code original}; null to select it by the moment. */
+    public StoreRestore inHistory(@Nullable String id) {
+        declaredHistory = id;
         return this;
     }
 
@@ -208,9 +215,9 @@ public final class StoreRestore {
             Folder former = replaced != null ? replaced : hasStore ? target : null;
             SourceCopies copies = new SourceCopies(backups, source);
             JournalCopy own = former == null ? null : copies.inFolder(former);
-            List<JournalCopy> others = new ArrayList<>(own == null ? List.of() : List.of(own));
-            others.addAll(copies.atSite(shipped));
-            try (Archive archive = new ArchiveSearch(backups, source, moment, keys).until(others)) {
+            List<JournalCopy> atSite = copies.atSite(shipped);
+            List<JournalCopy> others = former == null || own == null ? atSite : copies.join(former, own, atSite);
+            try (Archive archive = new ArchiveSearch(backups, source, moment, keys).until(others, declaredHistory)) {
                 Backup only = archive.onlyBackup();
                 Timeline timeline = only == null ? archive.timeline(null, null) : null;
                 noteReach(archive, timeline);
@@ -440,7 +447,7 @@ public final class StoreRestore {
             }
             Store there = isNew ? null : StoreView.of(folder, keys);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
-            Archive joined = there == null ? null : search.before(there);
+            Archive joined = there == null ? null : search.before(there, declaredHistory);
             if (joined == null && !isNew && !alone) {
                 throw Timeline.refused(
                         "The object",
@@ -448,8 +455,9 @@ public final class StoreRestore {
                                 + " lack part of its journal since that moment, so its transaction partners are"
                                 + " unknown. If it has none, pass --alone");
             }
-            try (Archive archive =
-                    joined != null ? joined : search.until(new SourceCopies(backups, source).atSite(shipped))) {
+            try (Archive archive = joined != null
+                    ? joined
+                    : search.until(new SourceCopies(backups, source).atSite(shipped), declaredHistory)) {
                 Timeline timeline = archive.timeline(joined == null ? null : there, null);
                 noteReach(archive, timeline);
                 requireComplete(archive, timeline);

@@ -333,12 +333,10 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * Makes a standby the primary without its site, at the last position of its journal.
+     * Makes a standby a store, at the last position of its journal. Nobody is fenced, so it counts as a copy.
      */
     public static void promote(Folder folder, long position) throws IOException {
-        History.of(folder)
-                .branch(History.Cause.TAKEOVER, position, Instant.EPOCH)
-                .saveIn(folder);
+        History.of(folder).branch(History.Cause.COPY, position, Instant.EPOCH).saveIn(folder);
         release(folder);
     }
 

@@ -93,7 +93,7 @@ final class Tenure {
         return history;
     }
 
-    /** Whether the store was restored, or promoted without its site, and has not begun a term since. */
+    /** Whether the store was restored, and has not begun a term since. */
     private boolean isRestored() {
         return history.isPromotedSince(ticket().history());
     }

@@ -66,13 +66,15 @@ public final class ArchiveSearch {
      * Finds the files up to the moment. If no copy reaches a time, they go as far as any copy does.
      *
      * @param others further copies of the same store, whose journals may continue the backups
-     * @throws StoreException if the journal up to the moment has a gap
+     * @param declared the name of the history of the moment; null to select it
+     * @throws StoreException if the journal up to the moment has a gap, or two histories were in use at that time
      */
-    public Archive until(List<JournalCopy> others) throws IOException {
+    public Archive until(List<JournalCopy> others, @Nullable String declared) throws IOException {
         if (all.isEmpty()) {
             throw Archive.nowhere(backups, source, moment, "there is no backup of it");
         }
-        List<End> ends = ends(select(others.stream().map(JournalCopy::info).toList()), others);
+        List<CopyInfo> infos = others.stream().map(JournalCopy::info).toList();
+        List<End> ends = ends(declared == null ? requireUnique(select(infos)) : named(declared, infos), others);
         List<End> reaching = ends.stream().filter(this::reaches).toList();
         Archive found = ofBackups(reaching);
         for (End each : reaching) {
@@ -88,6 +90,42 @@ public final class ArchiveSearch {
                     backups, source, moment, "the journal between the preceding backup and that moment is incomplete");
         }
         return found;
+    }
+
+    private static String name(History history) {
+        return history.id() == 0 ? "original" : history.toString();
+    }
+
+    private History named(String name, List<CopyInfo> others) {
+        return Stream.concat(all.stream().map(Details::info), others.stream())
+                .flatMap(each -> each.history().lineage().stream())
+                .filter(each -> name(each).equals(name))
+                .findFirst()
+                .orElseThrow(() -> Archive.nowhere(backups, source, moment, "it has no history " + name));
+    }
+
+    /**
+     * Throws if a backup shows that an earlier history may have gone on beyond the moment, as it does if the original
+     * keeps running after a restore to another folder.
+     */
+    private History requireUnique(History selected) {
+        Map<Long, Long> ends = new HashMap<>();
+        for (Details each : moment.isTime() ? all : List.<Details>of()) {
+            CopyInfo info = each.info();
+            Long before = ends.put(info.history().id(), info.lastRecord());
+            if (info.history().began().isBefore(selected.began())
+                    && moment.isBehind(each.backup())
+                    && !info.leadsTo(selected)
+                    && (before == null || before < info.lastRecord())) {
+                throw new StoreException(
+                        "Nothing was restored: two histories of " + source
+                                + " may have been in use at that time. Backup "
+                                + each.backup().number() + " continues history " + name(info.history()) + ", although "
+                                + name(selected) + " had begun. Choose one with --history.",
+                        null);
+            }
+        }
+        return selected;
     }
 
     /** Returns the history that the moment belongs to. */
@@ -224,9 +262,10 @@ public final class ArchiveSearch {
      * Finds the backed-up files that a store's own journal continues. Returns null if a part of the journal is in
      * neither the backups nor the store, or if a restore has abandoned the calls up to the moment.
      */
-    public @Nullable Archive before(Store store) throws IOException {
+    public @Nullable Archive before(Store store, @Nullable String declared) throws IOException {
         History own = History.of(Objects.requireNonNull(store.files()));
-        Archive found = isAbandonedBy(own, store.durable()) ? null : leadingTo(store, own);
+        boolean isAbandoned = declared == null ? isAbandonedBy(own, store.durable()) : !declared.equals(name(own));
+        Archive found = isAbandoned ? null : leadingTo(store, own);
         return found == null ? null : found.reaching(Long.MAX_VALUE, Instant.MAX);
     }
 
@@ -238,7 +277,7 @@ public final class ArchiveSearch {
         History selected = select(List.of(new CopyInfo(own, position, null, true)));
         History.Branch branch = own.leaving(selected);
         if (branch == null) {
-            return selected.id() != own.id();
+            return selected.id() != own.id() && own.began().isAfter(moment.time());
         }
         return !branch.asOf().isAfter(moment.time())
                 && all.stream()

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which stores are later states of a source of backups, as opposed to its clones and to other stores. */
@@ -59,7 +61,10 @@ public final class SourceCopies {
         String copyId = StoreLayout.copyId(folder);
         boolean isAtItsPath = newest.path().equals(folder.toString())
                 && copyId.equals(newest.info().copyId());
-        if (!isAtItsPath && !backups.sourceOf(folder).equals(source)) {
+        // At another path, a store with its original history cannot be told from a copy of its files.
+        boolean mayBeIt =
+                newest.path().equals(folder.toString()) || !History.of(folder).equals(History.ORIGINAL);
+        if (!isAtItsPath && !(mayBeIt && backups.sourceOf(folder).equals(source))) {
             return null;
         }
         StoreView view = StoreView.of(folder, null);
@@ -74,6 +79,25 @@ public final class SourceCopies {
                 StoreFiles.until(ForwardingFolder.borrow(folder), view.durable()),
                 new CopyInfo(History.of(folder), view.durable(), copyId, true),
                 isWhole ? Instant.MAX : Instant.EPOCH);
+    }
+
+    /**
+     * Returns the copies that may continue the backups. The store's own state shows that no call followed its last only
+     * if no other copy goes further, and its site has been asked about a takeover.
+     */
+    public List<JournalCopy> join(Folder folder, JournalCopy own, List<JournalCopy> atSite) {
+        CopyInfo info = own.info();
+        boolean isBehind = Stream.concat(
+                        atSite.stream().map(JournalCopy::info),
+                        Archive.detailsOf(backups, source).stream().map(BackupRepository.Details::info))
+                .anyMatch(each ->
+                        Math.min(each.lastRecord(), each.history().sharedWith(info.history())) > info.lastRecord());
+        boolean mayBeStale =
+                isBehind || (atSite.isEmpty() && !Standby.siteOf(folder).isEmpty());
+        return Stream.concat(
+                        Stream.of(mayBeStale ? new JournalCopy(own.files(), info, Instant.EPOCH) : own),
+                        atSite.stream())
+                .toList();
     }
 
     private boolean hasId(Folder folder) throws IOException {

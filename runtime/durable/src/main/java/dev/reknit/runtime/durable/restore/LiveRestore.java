@@ -141,7 +141,7 @@ public final class LiveRestore {
                                     Objects.requireNonNull(store.storage().files())),
                             moment,
                             schedule.keys())
-                    .before(store.storage())) {
+                    .before(store.storage(), null)) {
                 Timeline all = archive == null
                         ? own
                         : archive.timeline(store.storage(), identity).includingPartnersOf(identity);
