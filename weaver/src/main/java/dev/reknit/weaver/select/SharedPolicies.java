@@ -29,7 +29,7 @@ final class SharedPolicies {
                 if (!called.isEmpty()) {
                     problems.warning(
                             new Subject(type, outer.method(), null, own.values(), index),
-                            "calls " + called.get(0).method().display() + ", which shares its " + consequence);
+                            "calls " + called.get(0).method().display() + ", " + consequence);
                 }
             }
         }
@@ -38,10 +38,12 @@ final class SharedPolicies {
 
     private static String consequence(PolicyAnnotation policy) {
         return switch (policy) {
-            case CIRCUIT_BREAKER -> "breaker: only the outcome of the outer call counts; annotate only one of them";
-            case BULKHEAD -> "bulkhead: the inner call uses the permit of the outer one; annotate only one of them";
+            case CIRCUIT_BREAKER ->
+                "which shares its breaker: only the outcome of the outer call counts; annotate only one of them";
+            case BULKHEAD ->
+                "which shares its bulkhead: the inner call uses the permit of the outer one; annotate only one of them";
             case RATE_LIMIT ->
-                "rate limit: one call takes permits twice, and can be rejected halfway; annotate only one of them";
+                "which shares its rate limit: one call takes permits twice, and can be rejected halfway; annotate only one of them";
             default -> "";
         };
     }
