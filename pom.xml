@@ -47,6 +47,8 @@
         <maven.install.skip>${unpublished}</maven.install.skip>
         <maven.deploy.skip>${unpublished}</maven.deploy.skip>
         <!-- A newer JDK beside the one that builds, for the profile below. -->
+        <newer.java>false</newer.java>
+        <smoke.newer.java.phase>none</smoke.newer.java.phase>
         <newer.java.phase>none</newer.java.phase>
         <newer.java.home>${java.home}/../temurin-25-jdk-amd64</newer.java.home>
         <maven.compiler.release>17</maven.compiler.release>
@@ -54,11 +56,17 @@
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
         <!-- .ci/coverage passes its agent in this property. -->
         <argLine></argLine>
-        <!-- The test tiers of CONTRIBUTING.md. A module with only integration tests sets unit.phase to none and
-             integration.groups to nothing. An execution in slow.phase runs only with -Pslow. -->
-        <unit.phase>test</unit.phase>
-        <integration.phase>integration-test</integration.phase>
-        <integration.groups>integration</integration.groups>
+        <!-- The test tiers of CONTRIBUTING.md. An execution runs by default if it is in verify.phase, with -Pfull if
+             it is in full.phase, and with -Pslow if it is in slow.phase. A module with cases tagged "smoke" sets
+             smoke.phase to verify.phase. A module with only integration tests sets unit.phase to none, and
+             integration.groups to "!smoke". -->
+        <unit.phase>${fast.phase}</unit.phase>
+        <smoke.phase>none</smoke.phase>
+        <integration.phase>${full.phase}</integration.phase>
+        <integration.groups>integration &amp; !smoke</integration.groups>
+        <fast.phase>test</fast.phase>
+        <verify.phase>integration-test</verify.phase>
+        <full.phase>none</full.phase>
         <slow.phase>none</slow.phase>
         <slow.newer.java.phase>none</slow.newer.java.phase>
         <!-- Whether tests run at their full size; see the profile. -->
@@ -465,6 +473,19 @@
                             </configuration>
                         </execution>
                         <execution>
+                            <id>smoke</id>
+                            <phase>${smoke.phase}</phase>
+                            <goals>
+                                <goal>test</goal>
+                            </goals>
+                            <configuration>
+                                <groups>smoke</groups>
+                                <forkCount>1</forkCount>
+                                <!-- A class may have tests in several tiers; one report must not replace another. -->
+                                <reportNameSuffix>smoke</reportNameSuffix>
+                            </configuration>
+                        </execution>
+                        <execution>
                             <id>integration</id>
                             <phase>${integration.phase}</phase>
                             <goals>
@@ -472,8 +493,7 @@
                             </goals>
                             <configuration>
                                 <groups>${integration.groups}</groups>
-                                <!-- A class may have tests in both tiers; one report must not replace the other. -->
-                                <reportNameSuffix>${integration.groups}</reportNameSuffix>
+                                <reportNameSuffix>integration</reportNameSuffix>
                             </configuration>
                         </execution>
                     </executions>
@@ -533,8 +553,8 @@
                             <rules>
                                 <requireProperty>
                                     <level>WARN</level>
-                                    <property>newer.java.phase</property>
-                                    <regex>.*test</regex>
+                                    <property>newer.java</property>
+                                    <regex>true</regex>
                                     <regexMessage>SKIPPED: the tests on a newer JDK. Name one by -Pnewer-java -Dnewer.java.home=FOLDER.</regexMessage>
                                 </requireProperty>
                             </rules>
@@ -618,7 +638,9 @@
                 </file>
             </activation>
             <properties>
-                <newer.java.phase>integration-test</newer.java.phase>
+                <newer.java>true</newer.java>
+                <smoke.newer.java.phase>${verify.phase}</smoke.newer.java.phase>
+                <newer.java.phase>${full.phase}</newer.java.phase>
             </properties>
         </profile>
         <!-- -Dtest=NAMES runs these tests in the phase "test", whatever their tier. -->
@@ -630,6 +652,7 @@
                 </property>
             </activation>
             <properties>
+                <verify.phase>none</verify.phase>
                 <integration.phase>none</integration.phase>
             </properties>
             <build>
@@ -744,10 +767,53 @@
                 </plugins>
             </build>
         </profile>
+        <!-- All integration tests, at their ordinary size. -->
+        <profile>
+            <id>full</id>
+            <properties>
+                <full.phase>integration-test</full.phase>
+            </properties>
+        </profile>
+        <!-- The tests that -Pfull adds to "mvn verify", and nothing else that it checks. -->
+        <profile>
+            <id>rest</id>
+            <properties>
+                <fast.phase>none</fast.phase>
+                <verify.phase>none</verify.phase>
+                <full.phase>integration-test</full.phase>
+                <japicmp.skip>true</japicmp.skip>
+                <spotless.check.skip>true</spotless.check.skip>
+            </properties>
+        </profile>
+        <!-- Uses the classes of the previous build as they are. Maven would compile nearly all modules again. -->
+        <profile>
+            <id>compiled</id>
+            <properties>
+                <aspectj.skip>true</aspectj.skip>
+                <maven.clean.skip>true</maven.clean.skip>
+                <maven.main.skip>true</maven.main.skip>
+                <maven.resources.skip>true</maven.resources.skip>
+                <reknit.skip>true</reknit.skip>
+            </properties>
+            <build>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-compiler-plugin</artifactId>
+                            <configuration>
+                                <skip>true</skip>
+                            </configuration>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
+        </profile>
         <!-- The slow tier: full matrices and crash sweeps, whole jars through the weaver, long random runs, races. -->
         <profile>
             <id>slow</id>
             <properties>
+                <full.phase>integration-test</full.phase>
                 <slow.phase>${integration.phase}</slow.phase>
                 <slow.newer.java.phase>${newer.java.phase}</slow.newer.java.phase>
                 <reknit.slow>true</reknit.slow>

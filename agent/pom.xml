@@ -206,6 +206,7 @@
                 </configuration>
                 <executions>
                     <execution>
+                        <phase>${full.phase}</phase>
                         <goals>
                             <goal>integration-test</goal>
                             <goal>verify</goal>

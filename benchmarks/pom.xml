@@ -12,6 +12,8 @@
     <description>Woven calls against calls by hand and other libraries. Run by run.sh.</description>
 
     <properties>
+        <unit.phase>none</unit.phase>
+        <integration.groups>!smoke</integration.groups>
         <unpublished>true</unpublished>
         <!-- Only the second compiler leaves out what need not be allocated. -->
         <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>

@@ -19,8 +19,6 @@
     <properties>
         <maven.version>3.9.12</maven.version>
         <maven-plugin-annotations.version>3.15.2</maven-plugin-annotations.version>
-        <!-- The newest that is not the -jdk5 variant. -->
-        <byte-buddy-maven-plugin.version>1.18.7</byte-buddy-maven-plugin.version>
     </properties>
 
     <dependencies>
@@ -28,7 +26,7 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-weaver</artifactId>
         </dependency>
-        <!-- What projects name; so those in src/it find it. -->
+        <!-- What projects name. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-runtime</artifactId>
@@ -80,56 +78,6 @@
                     <goalPrefix>reknit</goalPrefix>
                 </configuration>
             </plugin>
-            <!-- Runs the plugin on the projects in src/it, from a local repository of their own. -->
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-invoker-plugin</artifactId>
-                <configuration>
-                    <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
-                    <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-                    <settingsFile>src/it/settings.xml</settingsFile>
-                    <postBuildHookScript>verify</postBuildHookScript>
-                    <!-- -Pslow builds all projects. -->
-                    <pomIncludes>
-                        <pomInclude>java-module/pom.xml</pomInclude>
-                        <pomInclude>minimized/pom.xml</pomInclude>
-                        <pomInclude>missing-runtime/pom.xml</pomInclude>
-                        <pomInclude>readme/pom.xml</pomInclude>
-                    </pomIncludes>
-                    <parallelThreads>2</parallelThreads>
-                    <streamLogs>false</streamLogs>
-                    <!-- Builds of a few seconds: start fast. -->
-                    <mavenOpts>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto</mavenOpts>
-                </configuration>
-                <executions>
-                    <execution>
-                        <id>projects</id>
-                        <goals>
-                            <goal>install</goal>
-                            <goal>run</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <id>slow</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-invoker-plugin</artifactId>
-                        <configuration>
-                            <pomIncludes combine.self="override">
-                                <pomInclude>*/pom.xml</pomInclude>
-                            </pomIncludes>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -13,6 +13,8 @@
     <description>Programs that do a real job with Reknit.</description>
 
     <properties>
+        <unit.phase>none</unit.phase>
+        <integration.groups>!smoke</integration.groups>
         <unpublished>true</unpublished>
     </properties>
 

@@ -24,6 +24,7 @@
         <module>languages</module>
         <module>libraries</module>
         <module>manual</module>
+        <module>maven</module>
         <module>migration</module>
         <module>programs</module>
         <module>releases</module>
@@ -102,6 +103,20 @@
     <build>
         <pluginManagement>
             <plugins>
+                <!-- Builds the projects in src/it, from a local repository of their own. -->
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-invoker-plugin</artifactId>
+                    <configuration>
+                        <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
+                        <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+                        <settingsFile>${project.basedir}/../maven/src/it/settings.xml</settingsFile>
+                        <postBuildHookScript>verify</postBuildHookScript>
+                        <parallelThreads>2</parallelThreads>
+                        <streamLogs>false</streamLogs>
+                        <mavenOpts>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto</mavenOpts>
+                    </configuration>
+                </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-surefire-plugin</artifactId>

@@ -13,7 +13,12 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  verify:
+  test:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [verify, rest]
     runs-on: ubuntu-24.04
     # .ci/run installs Debian's packages as root. Ubuntu has Chromium only as a snap.
     container:
@@ -44,10 +49,12 @@ jobs:
         env:
           JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
           NEWER_JAVA: ${{ steps.newer-java.outputs.path }}
-        run: PATH="$JAVA_HOME/bin:$PATH" bash .ci/run -Pnewer-java "-Dnewer.java.home=$NEWER_JAVA"
+        run: PATH="$JAVA_HOME/bin:$PATH" bash .ci/run ${{ matrix.part }} -Pnewer-java "-Dnewer.java.home=$NEWER_JAVA"
+      - name: Show where the time went
+        run: bash .ci/times
       - name: Keep the test reports
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.part }}
           path: "**/target/surefire-reports"

@@ -14,7 +14,7 @@
     <properties>
         <!-- All tests here are integration tests: they start PostgreSQL. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
         <bucket4j.version>8.18.0</bucket4j.version>
     </properties>
 

@@ -12,6 +12,7 @@
     <description>Replicates durable objects across machines with Raft.</description>
 
     <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
         <forkCount>${test.jvms}</forkCount>
         <ratis.version>3.3.0</ratis.version>
         <!-- Three members in one JVM are short-lived and have many threads. -->

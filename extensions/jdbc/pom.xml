@@ -12,6 +12,7 @@
     <description>Keeps durable objects in a database, PostgreSQL or another with JDBC.</description>
 
     <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
         <forkCount>${test.jvms}</forkCount>
         <agroal.version>3.2.1</agroal.version>
         <h2.version>2.3.232</h2.version>

@@ -12,6 +12,10 @@
     <name>Reknit: stores</name>
     <description>Write-ahead logs and snapshots: the store SPI and the embedded store in a folder.</description>
 
+    <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

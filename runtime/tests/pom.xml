@@ -13,6 +13,8 @@
     <description>Whole policies and durable objects, in classes that the Maven plugin weaves.</description>
 
     <properties>
+        <forkCount>${test.jvms}</forkCount>
+        <smoke.phase>${verify.phase}</smoke.phase>
         <!-- Repeated on virtual threads: the tests in which something blocks. -Pslow repeats the others too. -->
         <virtual.threads.tests>
             dev/reknit/runtime/*Test.java,

@@ -11,6 +11,10 @@
     <name>Reknit: sample, counter</name>
     <description>State that is rolled back: a counter with a limit, and an order book of a million entries.</description>
 
+    <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

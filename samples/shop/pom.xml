@@ -13,8 +13,6 @@
 
     <properties>
         <!-- All tests here are integration tests: they start PostgreSQL. -->
-        <unit.phase>none</unit.phase>
-        <integration.groups/>
     </properties>
 
     <dependencyManagement>

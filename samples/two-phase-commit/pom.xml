@@ -13,8 +13,6 @@
 
     <properties>
         <!-- All tests here are integration tests: they start processes. -->
-        <unit.phase>none</unit.phase>
-        <integration.groups/>
         <agroal.version>3.2.1</agroal.version>
         <artemis.version>2.57.0</artemis.version>
     </properties>

@@ -14,7 +14,7 @@
     <properties>
         <!-- All tests here are integration tests: they start Gradle and Maven. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
     </properties>
 
     <dependencies>

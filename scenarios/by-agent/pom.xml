@@ -11,9 +11,10 @@
     <name>Reknit: scenarios, woven while they are loaded</name>
 
     <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
         <!-- All tests here are integration tests: they need the jar of the agent. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
     </properties>
 
     <dependencies>
@@ -62,6 +63,18 @@
                 </configuration>
                 <executions>
                     <execution>
+                        <id>smoke-newer-java</id>
+                        <phase>${smoke.newer.java.phase}</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <jvm>${newer.java.home}/bin/java</jvm>
+                            <groups>smoke</groups>
+                            <reportNameSuffix>smoke-newer-java</reportNameSuffix>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>newer-java</id>
                         <phase>${newer.java.phase}</phase>
                         <goals>
@@ -69,6 +82,7 @@
                         </goals>
                         <configuration>
                             <jvm>${newer.java.home}/bin/java</jvm>
+                            <groups>!smoke</groups>
                             <reportNameSuffix>newer-java</reportNameSuffix>
                             <excludes combine.self="override"/>
                         </configuration>

@@ -11,9 +11,10 @@
     <name>Reknit: scenarios, woven by AspectJ's Maven plugin</name>
 
     <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
         <!-- All tests here are integration tests: they repeat those of by-maven-plugin. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
     </properties>
 
     <dependencies>

@@ -11,9 +11,10 @@
     <name>Reknit: scenarios, woven after they were loaded</name>
 
     <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
         <!-- All tests here are integration tests: they need the jar of the agent. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
     </properties>
 
     <dependencies>

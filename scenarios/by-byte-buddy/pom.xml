@@ -11,9 +11,10 @@
     <name>Reknit: scenarios, woven by Byte Buddy's Maven plugin</name>
 
     <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
         <!-- All tests here are integration tests: they repeat those of by-maven-plugin. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
     </properties>
 
     <dependencies>
@@ -54,6 +55,10 @@
                 <groupId>net.bytebuddy</groupId>
                 <artifactId>byte-buddy-maven-plugin</artifactId>
                 <version>${byte-buddy-maven-plugin.version}</version>
+                <configuration>
+                    <!-- Set by -Pcompiled. -->
+                    <skip>${maven.main.skip}</skip>
+                </configuration>
                 <executions>
                     <execution>
                         <goals>

@@ -15,7 +15,7 @@
     <properties>
         <!-- All tests here are integration tests: the TCK runs in a container. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
         <unpublished>true</unpublished>
     </properties>
 

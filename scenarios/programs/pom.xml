@@ -12,9 +12,10 @@
     <description>Ordinary classes with durable state, beside a plain twin that is never restarted.</description>
 
     <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
         <!-- All tests here are integration tests: each program is crashed many times. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
         <!-- What the compiler wrote is the twin; the same, woven, is what is tested. -->
         <programs.woven>${project.build.directory}/woven</programs.woven>
     </properties>

@@ -11,6 +11,10 @@
     <name>Reknit: fixtures of releases</name>
     <description>Opens the data and runs the woven classes of earlier releases.</description>
 
+    <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -14,7 +14,7 @@
     <properties>
         <!-- All tests here are integration tests: they run in real time. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
         <soak.seconds>3</soak.seconds>
     </properties>
 

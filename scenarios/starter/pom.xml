@@ -31,10 +31,6 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-invoker-plugin</artifactId>
                 <configuration>
-                    <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
-                    <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-                    <settingsFile>${project.basedir}/../../maven-plugin/src/it/settings.xml</settingsFile>
-                    <postBuildHookScript>verify</postBuildHookScript>
                     <!-- The starter's own tests and samples/shop use the newest Spring Boot. -Pslow builds both projects. -->
                     <pomIncludes>
                         <pomInclude>boot-3.5/pom.xml</pomInclude>
@@ -42,14 +38,11 @@
                     <goals>
                         <goal>package</goal>
                     </goals>
-                    <parallelThreads>2</parallelThreads>
-                    <streamLogs>false</streamLogs>
-                    <!-- Builds of a few seconds: start fast. -->
-                    <mavenOpts>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto</mavenOpts>
                 </configuration>
                 <executions>
                     <execution>
                         <id>projects</id>
+                        <phase>${verify.phase}</phase>
                         <goals>
                             <goal>install</goal>
                             <goal>run</goal>

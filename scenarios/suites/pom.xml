@@ -20,7 +20,7 @@
     <properties>
         <!-- All tests here are integration tests: each suite runs in a process of its own. -->
         <unit.phase>none</unit.phase>
-        <integration.groups/>
+        <integration.groups>!smoke</integration.groups>
         <!-- A part of the name of the library's jar, and of that of its tests. -->
         <suite.library>none</suite.library>
         <!-- The library, where the Maven plugin weaves it, too. -->

@@ -89,7 +89,8 @@ class ThreeMembersTest {
     }
 
     @Test
-    void callsAndReads_areOfOneObject(TestInfo test) throws Exception {
+    @Tag("smoke")
+    void callsAndReads_actOnOneObject(TestInfo test) throws Exception {
         List<Stock> all = inventory(test);
         Stock here = all.get(0);
         Stock there = all.get(1);

@@ -352,7 +352,8 @@ class PostgresTest {
 
     /** A server may acknowledge before anything is on the disk, if it is told to; it loses what it had in memory when it is killed. */
     @Test
-    void serverThatIsKilled_hasWhatWasAcknowledgedAndTheStoreGoesOn() throws Exception {
+    @Tag("smoke")
+    void killedServer_keepsAcknowledgedRecords_andTheStoreResumes() throws Exception {
         run("alter database postgres set synchronous_commit = off");
         Environment environment = configured("postgres", "killed");
         try (Environment.Binding bound = environment.bind();

@@ -14,10 +14,12 @@ import dev.reknit.workflow.testing.WorkflowCrashes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each way of weaving either records every kind of step, or refuses workflows with a reason. */
+@Tag("smoke")
 class WovenStepsTest {
     private final Order order = new Order();
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The README's Maven project is the one that the plugin's tests build and run. The agent's tests run its first example. */
 class ReadmeTest {
     private static final Pattern BLOCK = Pattern.compile("```(?:xml|java)\\n(.*?)```", Pattern.DOTALL);
-    private static final String PROJECT = "maven-plugin/src/it/readme/";
+    private static final String PROJECT = "scenarios/maven/src/it/readme/";
 
     @Test
     void examples_areBuiltAndRun() throws IOException {

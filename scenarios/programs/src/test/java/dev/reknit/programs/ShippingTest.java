@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.programs.ShippingTrial.Size;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +17,7 @@ class ShippingTest {
     private static final int SCALE = Integer.getInteger("shipping", Boolean.getBoolean("reknit.slow") ? 40 : 1);
 
     @Test
+    @Tag("smoke")
     void smallStates() throws InterruptedException {
         run(4 * SCALE, SMALL);
     }

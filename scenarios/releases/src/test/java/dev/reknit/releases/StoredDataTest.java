@@ -23,6 +23,7 @@ class StoredDataTest {
     Path folder;
 
     @EachRelease
+    @Tag("smoke")
     void store_isRecoveredByClassesOfThisBuild(Release release) throws IOException {
         recoverStore(release, Release.THIS_BUILD);
     }

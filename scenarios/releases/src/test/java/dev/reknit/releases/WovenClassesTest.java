@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class WovenClassesTest {
     @EachRelease
+    @Tag("smoke")
     void policies_takeEffect(Release release, @TempDir Path folder) throws IOException {
         try (Application application = new Application(release.wovenClasses(), folder, Setup.LOCKS)) {
             assertThat(application.run("policies").lines())

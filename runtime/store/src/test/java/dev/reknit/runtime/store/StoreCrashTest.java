@@ -15,7 +15,8 @@ class StoreCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
     @Test
-    void crashAtEachOperation_keepsWhatWasAcknowledged() {
+    @Tag("smoke")
+    void crashAtEachOperation_keepsAcknowledgedRecords() {
         run(CrashSuite.of(StoreScenario::plain));
     }
 

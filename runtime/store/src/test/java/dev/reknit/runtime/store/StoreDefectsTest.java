@@ -87,6 +87,7 @@ class StoreDefectsTest {
 
     @ParameterizedTest
     @FieldSource("OF_STORES")
+    @Tag("smoke")
     void defectOfStores_turnsTheSuiteRed(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutations()));
         assertThatThrownBy(() -> mutant.run(StoreSuite.class)).isInstanceOf(AssertionError.class);
@@ -107,6 +108,7 @@ class StoreDefectsTest {
     }
 
     @Test
+    @Tag("smoke")
     void noDefect_leavesTheSuiteGreen() {
         assertThatCode(() -> new Mutant(List.of()).run(BriefSuite.class)).doesNotThrowAnyException();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.scenarios.BeforeLoading;
 import dev.reknit.scenarios.OwnWeaver;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,13 +14,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** An atomic call keeps what it did to all objects, in memory and in the next run, or nothing of it. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
+@Tag("smoke")
 class AtomicTest {
     @TempDir
     private Path folder;
 
     @ParameterizedTest
     @EnumSource
-    void transfers_areKeptWholeOrNotAtAll(End end) {
+    void transfers_commitWholeOrNotAtAll(End end) {
         Run run = Run.in(folder);
         Account one = new Account(1);
         Account other = new Account(2);

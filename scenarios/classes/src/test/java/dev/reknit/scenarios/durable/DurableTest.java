@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -233,7 +234,8 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void formerNames_findWhatWasRenamed(End end) {
+    @Tag("smoke")
+    void formerNames_matchRenamedMembers(End end) {
         Run run = Run.in(folder);
         new Nested.Before().add(3);
         run.end(end);

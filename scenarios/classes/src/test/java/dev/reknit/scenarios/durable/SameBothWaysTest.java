@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.scenarios.BeforeLoading;
 import dev.reknit.scenarios.OwnWeaver;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** From a checkpoint an object comes back as from the log, also in what is not saved. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
+@Tag("smoke")
 class SameBothWaysTest {
     @TempDir
     private Path folder;

@@ -6,9 +6,11 @@ import dev.reknit.scenarios.Script;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @ReknitTest
+@Tag("smoke")
 class AllAtOnceTest {
     @Test
     void bodySucceeds_keepsItsChange(VirtualTime time) {

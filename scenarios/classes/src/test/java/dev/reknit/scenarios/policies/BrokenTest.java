@@ -15,10 +15,12 @@ import dev.reknit.testkit.VirtualTime;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Breakers that open, and whose calls they are then. */
 @ReknitTest
+@Tag("smoke")
 class BrokenTest {
     private static void fails(ThrowingCallable call) {
         assertThatThrownBy(call).isInstanceOf(Fault.class);

@@ -10,12 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** In an environment of its own, so that no other program has the locks. */
 @Timeout(60)
 @BeforeLoading(BeforeLoading.EXCLUSIVE)
+@Tag("smoke")
 class ExclusiveTest {
     private final Exclusive exclusive = new Exclusive();
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);

@@ -8,16 +8,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @BeforeLoading(BeforeLoading.EXCLUSIVE)
+@Tag("smoke")
 class FiledTest {
     private final Path file = Path.of(Filed.FILE);
 
     @Test
-    void file_isPutBackWhenTheMethodOrItsStageFails() throws Exception {
+    void file_isRestoredWhenTheMethodOrItsStageFails() throws Exception {
         IOException failure = new IOException("halfway");
         new Filed().now(() -> Files.writeString(file, "good"));
         assertThatThrownBy(() -> new Filed().now(() -> {

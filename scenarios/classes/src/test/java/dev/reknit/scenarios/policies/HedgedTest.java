@@ -13,11 +13,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** In the machine's time. */
 @Timeout(60)
+@Tag("smoke")
 class HedgedTest {
     private final Hedged hedged = new Hedged();
     private final AtomicInteger attempts = new AtomicInteger();

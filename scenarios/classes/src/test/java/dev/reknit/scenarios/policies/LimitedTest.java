@@ -18,10 +18,12 @@ import dev.reknit.testkit.VirtualTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bulkheads and rate limits; that no permit is left is looked at by {@link ReknitTest}. */
 @ReknitTest
+@Tag("smoke")
 class LimitedTest {
     private final Limited limited = new Limited();
 

@@ -20,12 +20,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** In the machine's time; on a platform thread and, where the JVM has them, on a virtual one. */
 @Timeout(60)
+@Tag("smoke")
 class TimedTest {
     private static final long LIMIT = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -119,7 +121,7 @@ class TimedTest {
     @EveryThread
     @BeforeLoading(BeforeLoading.MONITOR)
     @OwnWeaver(OwnWeaver.MONITOR)
-    void synchronizedMethodHangs_isInterruptedAndLetsGo(Start thread) throws Exception {
+    void synchronizedMethodHangs_isInterruptedAndReleasesItsMonitor(Start thread) throws Exception {
         Throwable thrown = on(thread, () -> catchThrowable(() -> timed.exclusive(TimedTest::hang)));
         assertThat(thrown).isInstanceOf(TimeoutException.class);
         assertThat(inTime(thread, () -> timed.exclusive(() -> "free"))).isEqualTo("free");

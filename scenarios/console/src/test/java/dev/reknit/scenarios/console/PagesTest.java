@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -185,6 +186,7 @@ class PagesTest {
     }
 
     @Test
+    @Tag("smoke")
     void troubledRuns_areExplained_alsoInTheStoppedStore() throws IOException {
         Files.writeString(folder.resolve("reknit.properties"), "reknit.store.default.folder = runs");
         try (Jvm shop = Jvm.start(folder, Checkout.class.getName())) {

@@ -47,10 +47,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs Guava's contract tests on the tracked collections and their views, outside and inside a checkpointed call. */
+@Tag("integration")
 class GuavaSuitesTest {
     /** A suite with more tests is sampled, except in the slow build. The views of a tree have tens of thousands. */
     private static final int MAX_TESTS = Boolean.getBoolean("reknit.slow") ? Integer.MAX_VALUE : 700;

@@ -28,7 +28,8 @@ class KilledObjectTest {
     Path folder;
 
     @Test
-    void process_killedAtRandom_isLinearizableWithWhatIsFoundAfterwards() throws Exception {
+    @Tag("smoke")
+    void processKilledAtRandom_recoversALinearizableState() throws Exception {
         long seed = Long.getLong("reknit.seed", System.nanoTime());
         Random random = new Random(seed);
         CounterHistory history = new CounterHistory();
