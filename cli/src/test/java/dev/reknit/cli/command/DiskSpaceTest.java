@@ -16,6 +16,7 @@ import dev.reknit.runtime.store.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,7 @@ class DiskSpaceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("integration")
     void removals_freeDiskSpaceWithoutARequest(boolean packed) throws IOException {
         store().run(() -> {
             fill(300_000);

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ class FolderSchedulingTest extends SchedulingSuite {
     }
 
     @Test
+    @Tag("integration")
     void resumptionLimit_isTenThousand() throws Exception {
         resumptionsWithinTheLimit_continue(10_000);
         store.delete(store.find("script", "k"));
@@ -52,6 +54,7 @@ class FolderSchedulingTest extends SchedulingSuite {
 
     @Test
     @Timeout(1800)
+    @Tag("integration")
     void endedRuns_slowNoClaim() throws Exception {
         script.code = () -> Script.twice(1);
         bytesOfARun("warm-up");

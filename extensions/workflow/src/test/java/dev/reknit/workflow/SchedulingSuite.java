@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -32,6 +33,7 @@ public abstract class SchedulingSuite extends StoreFixture {
     protected void awaitSleepers(int threads) throws InterruptedException {}
 
     @Test
+    @Tag("integration")
     public void sleepsUnderFinally_runItOnlyAtTheEnd_andDelayNoOtherRun() throws Exception {
         registration.resume();
         List<WorkflowRun> sleepers = IntStream.range(0, MANY)
@@ -49,6 +51,7 @@ public abstract class SchedulingSuite extends StoreFixture {
     }
 
     @Test
+    @Tag("integration")
     public void runThatWaitsWithALock_continuesWhileAllOtherThreadsNeedIt() throws Exception {
         ReentrantLock lock = new ReentrantLock();
         AtomicBoolean first = new AtomicBoolean(true);
@@ -133,6 +136,7 @@ public abstract class SchedulingSuite extends StoreFixture {
 
     @Test
     @Timeout(1800)
+    @Tag("integration")
     public void longHistory_resumesAtLinearCost() throws Exception {
         int steps = SLOW ? 50_000 : 300;
         long ofATenth = bytesToResume(steps / 10);

@@ -89,6 +89,7 @@ class ApiBoundaryTest {
         assertThat(JAVA.stream()
                         .filter(each -> each.path().startsWith("samples/"))
                         .flatMap(each -> ApiBoundary.usedBySource(each.text()))
+                        .filter(each -> !each.equals("dev/reknit/launcher/ChildJvm")) // used by their tests
                         .distinct())
                 .contains("dev/reknit/Retry")
                 .allMatch(ApiBoundary::isDocumented);

@@ -27,6 +27,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -199,6 +200,7 @@ class MatchingTest {
 
     /** The test of names against the matcher alone, over many classes: it may let too many through, never too few. */
     @Test
+    @Tag("integration")
     void nameTest_neverHidesAMatch() throws IOException {
         List<String> pointcuts = List.of(
                 "execution(* org.assertj.core.api.Assert.isEqualTo(..))",

@@ -12,10 +12,12 @@ import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scenarios can fail: code in which one kind of barrier is missing does not come through. */
+@Tag("integration")
 class MissingBarrierTest {
     @ParameterizedTest
     @ValueSource(

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TrackedJarTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("integration")
     void everyClassTracked_everyClassVerifies(boolean durable) throws Exception {
         Pattern chosen = Pattern.compile(System.getProperty("reknit.jars"));
         List<Path> classPath = Arrays.stream(

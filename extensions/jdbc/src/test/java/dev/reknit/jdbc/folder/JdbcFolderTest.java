@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -229,6 +230,7 @@ public class JdbcFolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("integration")
     void connectionThatBreaksAtAnyMessage_isNotNoticed(boolean behind) {
         int messages = another().use(new ArrayList<>());
         assertThat(messages).isGreaterThan(30);
@@ -306,6 +308,7 @@ public class JdbcFolderTest {
     /** The records fill several segments, so the outage also hits their preparation and pruning. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("integration")
     void outageAtAnyMessage_losesNothingAcknowledged(boolean behind) {
         for (int message = 1; message < 120; message += Boolean.getBoolean("reknit.slow") ? step() : 4 * step() + 1) {
             another().useThroughOutage(message, behind);

@@ -12,9 +12,11 @@ import java.time.Duration;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The contract of a store, for stores in a database. */
+@Tag("integration")
 public class JdbcStoreContractTest {
     public static final FolderStoreSettings PLAIN =
             FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(8 << 10));

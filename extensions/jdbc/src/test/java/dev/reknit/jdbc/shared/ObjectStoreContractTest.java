@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of a store, for that of one object in a shared store. */
+@Tag("integration")
 class ObjectStoreContractTest {
     private final TestDatabase database = TestDatabase.inMemory();
     private final List<SharedStore> processes = new ArrayList<>();

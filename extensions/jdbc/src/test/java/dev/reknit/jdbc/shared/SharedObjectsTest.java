@@ -34,6 +34,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,7 @@ public class SharedObjectsTest {
     }
 
     @Test
+    @Tag("integration")
     void manyCallsInTurn_causeACheckpoint_andLogNoWarning() {
         for (int i = 1; i <= 300; i++) {
             assertThat((i % 2 == 0 ? one : other).get("ann").add(1)).isEqualTo(i);
@@ -363,6 +365,7 @@ public class SharedObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("integration")
     void connectionThatBreaksAtAnyStatement_losesAndDoublesNothing(boolean afterIt) {
         one.pause().store();
         for (int step = 1, last = 1; step <= last; step++) {
@@ -500,6 +503,7 @@ public class SharedObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("integration")
     void transferWhoseConnectionBreaksAtAnyStatement_isAllOrNothing(boolean afterIt) {
         one.pause().transfer("ann", "bob", () -> {});
         long acknowledged = 1;

@@ -20,6 +20,7 @@ import java.util.function.LongBinaryOperator;
 import java.util.function.LongUnaryOperator;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -85,6 +86,7 @@ public class SharedStoreTest {
     }
 
     @Test
+    @Tag("integration")
     void objectThatNobodyRefersTo_isFree() throws Exception {
         in(one, () -> WovenClasses.make(LongUnaryOperator.class, "Kept").applyAsLong(5));
         LongBinaryOperator there = deposits();

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,6 +152,7 @@ class FolderBackupTest {
     }
 
     @Test
+    @Tag("integration")
     void randomChanges_comeBackAsTheyWereAtEachBackup() throws IOException {
         Random random = new Random(24);
         Files.createDirectory(data());

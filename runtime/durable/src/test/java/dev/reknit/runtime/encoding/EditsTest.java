@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -241,6 +242,7 @@ class EditsTest {
     /** To encode or index the list for each edit would take many minutes. */
     @Test
     @Timeout(120)
+    @Tag("integration")
     void manyEditsOfALongList_areNeitherWrittenNorReadInQuadraticTime() {
         List<Integer> list = numbers(1_000_000);
         for (int i = 0; i < 50_000; i++) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -74,6 +75,7 @@ class BreakerGroupTest {
     }
 
     @Test
+    @Tag("integration")
     void openBreakerOfAKeyNeverSeenAgain_isForgottenAfterItsDelay() {
         for (int round = 0; round < 5; round++) {
             for (int i = 0; i < BreakerGroup.MAX_KEYS; i++) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 
@@ -84,6 +85,7 @@ class WindowTwinTest {
 
     /** Also where the clock runs over the end of its range. */
     @Property
+    @Tag("integration")
     void time_isTheLatestTenTenths(
             @ForAll @LongRange(min = 1, max = 10_000) long length, @ForAll long origin, @ForAll long seed) {
         Random random = new Random(seed);

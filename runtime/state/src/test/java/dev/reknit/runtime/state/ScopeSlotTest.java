@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +17,7 @@ class ScopeSlotTest {
     private static final int THREADS = 1_500;
 
     @Test
+    @Tag("integration")
     void manyThreads_eachFindsItsOwnLogOrNone() throws Exception {
         CyclicBarrier all = new CyclicBarrier(THREADS);
         List<FutureTask<Boolean>> tasks = new ArrayList<>();

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Objects among each other: identity, cycles, keys, subclasses, refusals. */
@@ -119,6 +120,7 @@ class SnapshotGraphTest {
     }
 
     @Test
+    @Tag("integration")
     void listOfAMillionNodes_doesNotOverflowTheStack() {
         Node first = new Node(0);
         Node last = first;

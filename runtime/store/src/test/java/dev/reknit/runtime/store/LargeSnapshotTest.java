@@ -7,6 +7,7 @@ import dev.reknit.testkit.crash.Fault;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ class LargeSnapshotTest {
 
     @ParameterizedTest
     @EnumSource(Fault.class)
+    @Tag("integration")
     void anyFailure_failsTheWholeAndLeavesTheOneBefore(Fault fault) {
         int failed = 0;
         for (boolean struck = true; struck; failed += Boolean.getBoolean("reknit.slow") ? 1 : 3) {

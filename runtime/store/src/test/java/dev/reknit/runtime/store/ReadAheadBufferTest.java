@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class ReadAheadBufferTest {
     /** Steps as long as records are, from some bytes to more than there is room for at a border; and sometimes back. */
     @ParameterizedTest
     @ValueSource(ints = {8, 1_000, 70_000, 3_000_000})
+    @Tag("integration")
     void steps_showTheBytesOfTheFile(int longest) throws IOException {
         for (long seed = 0; seed < 3; seed++) {
             Endless file = new Endless(seed, -1);

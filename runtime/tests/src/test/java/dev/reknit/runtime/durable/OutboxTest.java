@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -365,6 +366,7 @@ public class OutboxTest {
     }
 
     @Test
+    @Tag("integration")
     void objectThatNobodyRefersTo_staysForTheNextAttempt() {
         try (World world = new World(World.open(disk.open()), VirtualTime.manual())) {
             WeakReference<Letters> letters = new WeakReference<>(undeliverable());

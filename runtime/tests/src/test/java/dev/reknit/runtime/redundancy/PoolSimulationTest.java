@@ -9,6 +9,7 @@ import dev.reknit.runtime.store.Mutation.Effect;
 import java.util.List;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -49,6 +50,7 @@ class PoolSimulationTest {
             defect("after a failure the call is given up", "ConcurrentCall", "goOver", "nextIfAny", NULL));
 
     @Test
+    @Tag("integration")
     void instancesFailHangAndLie_promisesHold() {
         PoolSimulation.run(Long.getLong("reknit.seed", System.nanoTime()), SEEDS);
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is particular to methods that return a stage. */
@@ -182,6 +183,7 @@ class RetryStagesTest {
     }
 
     @Test
+    @Tag("integration")
     void manyImmediateRetries_stackDoesNotGrow() throws Throwable {
         int times = 100_000;
         int[] left = {times};

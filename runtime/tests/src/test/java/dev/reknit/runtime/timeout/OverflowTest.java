@@ -11,6 +11,7 @@ import dev.reknit.runtime.scenario.Script;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 
 /** A stack without room, in the machine's time. */
 class OverflowTest {
@@ -25,6 +26,7 @@ class OverflowTest {
     }
 
     @RepeatedTest(10)
+    @Tag("integration")
     void recursionOverflows_noCallIsLeftBehind() {
         CompletableFuture<Boolean> left = new CompletableFuture<>();
         Runnable task = () -> {

@@ -12,11 +12,13 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The programs of {@link TwinTest} find defects that are put into the runtime, or into woven code. */
+@Tag("integration")
 class SeededDefectsTest {
     private static final int MOST_PROGRAMS = 3_000;
     private static final long SEED = 20_261_121;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
@@ -21,6 +22,7 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
  * everything is copied. How many: {@code jqwik.tries.default}, which the profile {@code slow} sets to 100,000.
  */
 @AddLifecycleHook(value = TwinTest.Seeded.class, propagateTo = PropagationMode.ALL_DESCENDANTS)
+@Tag("integration")
 class TwinTest {
     private static final Universe TRACKED = Universe.tracked();
     private static final Universe BUILT = Universe.built();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,7 @@ class YoungDalyTest {
 
     @ParameterizedTest
     @CsvSource({"1, 5, 1000", "5, 20, 1000", "0.05, 1, 3600", "30, 10, 600", "100, 50, 400"})
+    @Tag("integration")
     void total_isWithinFivePercentOfTheBestFixedInterval(double cost, double restart, double mean) {
         double best = Double.MAX_VALUE;
         for (double each = cost / 4 + 0.5; each < 8 * mean; each *= 1.1) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedBitSetTest {
@@ -44,6 +45,7 @@ class TrackedBitSetTest {
     }
 
     @Test
+    @Tag("integration")
     void randomPrograms_resultsAndBitsAreThoseOfABitSet() {
         Twin<BitSet> twin = new Twin<>(
                 plain -> copy(new TrackedBitSet(), plain),

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ class TrackedConcurrentHashMapTest {
     private final Map<String, Object> before = Map.copyOf(map);
 
     @Test
+    @Tag("integration")
     void randomPrograms_giveAndLeaveWhatConcurrentHashMapDoes() {
         MapTwin.run(1_000, MapOperations.ALL, (tracked, random) -> {
             Map<Object, Object> map = tracked ? new TrackedConcurrentHashMap<>() : new ConcurrentHashMap<>();

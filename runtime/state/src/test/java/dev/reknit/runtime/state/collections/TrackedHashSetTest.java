@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedHashSetTest {
     private final TrackedHashSet<String> set = new TrackedHashSet<>(List.of("a", "b", "c"));
 
     @Test
+    @Tag("integration")
     void randomPrograms_giveAndLeaveWhatHashSetDoes() {
         MapTwin.run(2_500, SetOperations.ALL, (tracked, random) -> {
             Set<Object> set = tracked ? new TrackedHashSet<>() : new HashSet<>();

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedLinkedHashMapTest {
@@ -35,6 +36,7 @@ class TrackedLinkedHashMapTest {
     }
 
     @Test
+    @Tag("integration")
     void programs_asTheJdkAndTakenBackExactly() {
         OrderedPrograms.run(new Twin());
     }

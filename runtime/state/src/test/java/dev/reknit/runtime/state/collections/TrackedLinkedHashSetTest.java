@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedLinkedHashSetTest {
@@ -36,6 +37,7 @@ class TrackedLinkedHashSetTest {
     }
 
     @Test
+    @Tag("integration")
     void programs_asTheJdkAndTakenBackExactly() {
         OrderedPrograms.run(new Twin());
     }

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -88,6 +89,7 @@ class ComparatorsOfStateTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("integration")
     void scoresThatChangeAfterACheckpoint_decideTheRecoveredOrder(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         World world = new World(disk);

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -127,6 +128,7 @@ class ReturningPartsTest {
     }
 
     @Test
+    @Tag("integration")
     void changesInOtherObjects_areSavedWhenThePartReturns() {
         for (long seed = 0; seed < SEEDS; seed++) {
             List<String> steps = new ArrayList<>();

@@ -26,11 +26,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Parts that cannot tell of a change are changed outside of calls, and neither a call nor a checkpoint follows. */
+@Tag("integration")
 class LeftAloneTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 

@@ -13,6 +13,7 @@ import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -55,6 +56,7 @@ class CallersWithMonitorsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("integration")
     void callThatNeedsTheMonitor_isADeadlock_andTheObjectGoesOn(Wish wish) throws Exception {
         try (World world = new World(disk)) {
             Seats seats = new Seats();

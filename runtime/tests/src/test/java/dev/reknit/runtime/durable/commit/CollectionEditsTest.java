@@ -172,6 +172,7 @@ class CollectionEditsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("integration")
     void oneChangedElement_costsTheSameAtAnySize(CollectionKind kind) {
         checkBytes(kind, 1_000);
         boolean isCommon = kind == CollectionKind.ARRAY_LIST

@@ -26,6 +26,7 @@ class PackMigrationTest {
     private static final int MANY = 1_001;
 
     @Test
+    @Tag("integration")
     void storeWithManyFiles_migratesWhenItIsOpened() {
         SimulatedDisk disk = filePerKey(MANY);
         assertThat(disk.files()).hasSizeGreaterThan(MANY);

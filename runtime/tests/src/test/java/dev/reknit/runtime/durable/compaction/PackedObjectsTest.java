@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -174,6 +175,7 @@ class PackedObjectsTest {
     }
 
     @Test
+    @Tag("integration")
     void quietKey_doesNotKeepTheJournal() {
         world.environment().configuration().set("reknit.store.default.maxLogBytes", "8192");
         Trolley.of("quiet").add("tea");

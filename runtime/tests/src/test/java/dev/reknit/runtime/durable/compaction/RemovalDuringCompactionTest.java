@@ -18,6 +18,7 @@ import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.Fault;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Neither a concurrent nor a failed compaction brings a removed object back. */
@@ -70,6 +71,7 @@ class RemovalDuringCompactionTest {
     }
 
     @Test
+    @Tag("integration")
     void fullDiskAtEachOperation_leavesNoPackThatOutlivesADeletion() {
         int survived = 0;
         for (int operation = 1; operation < 16; operation++) {

@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Objects that nobody uses any more: what they have is saved, and others take their place. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class LettingGoTest {
     private static final int REQUESTS = Boolean.getBoolean("reknit.slow") ? 300 : 60;
     private static final long NOTHING_UNSAFE_KEPT = 0;

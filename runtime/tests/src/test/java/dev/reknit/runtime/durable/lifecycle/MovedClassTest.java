@@ -175,6 +175,7 @@ class MovedClassTest {
     }
 
     @Test
+    @Tag("integration")
     void objectsUnderBothNames_areNotAliveTogether() {
         try (World world = new World(disk)) {
             Moved first = new Moved.First("a");
