@@ -66,7 +66,8 @@ final class Multiplied {
                                                         .anyMatch(multiplied::recurses)
                                         ? "endlessly many"
                                         : all)
-                                + " for one call; remove @Retry from one of them, or put one on the class for both");
+                                + " for one call, unless settings change maxRetries;"
+                                + " remove @Retry from one of them, or put one on the class for both");
             }
         }
         return problems.all();

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** What retries of retries come to is told. */
 class MultipliedTest {
-    private static final String CURE =
-            " for one call; remove @Retry from one of them, or put one on the class for both";
+    private static final String CURE = " for one call, unless settings change maxRetries;"
+            + " remove @Retry from one of them, or put one on the class for both";
 
     static class Own {
         @Retry
