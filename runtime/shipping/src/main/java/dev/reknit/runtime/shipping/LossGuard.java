@@ -48,8 +48,7 @@ final class LossGuard {
         }
         Map<String, StoreFiles.Part> parts = new TreeMap<>();
         local.forEach(each -> parts.put(each.name(), each));
-        // A store that records the start of recovery may have pruned older segments itself, on a full disk.
-        if (pin.erasures() == 0 && !StoreLayout.hasRecoveryStart(folder)) {
+        if (pin.erasures() == 0) {
             lostSegments(local.get(0).name())
                     .forEach(each -> parts.put(each, upload.substitute(each, "the file is missing")));
         }
@@ -68,14 +67,16 @@ final class LossGuard {
     }
 
     /**
-     * Returns the segments before {@code oldest} that only the site has. They were lost, because the store prunes a
-     * segment only after the site has dropped it.
+     * Returns the segments before {@code oldest} that were lost, and that the site has. The store prunes a segment only
+     * after the site has dropped it, except on a full disk, and records that exception.
      */
     private List<String> lostSegments(String oldest) throws IOException {
         Predicate<String> isEarlier = each -> StoreLayout.isSegment(each) && each.compareTo(oldest) < 0;
         boolean adjoins =
                 upload.names().contains(oldest) && folder.list().stream().noneMatch(isEarlier);
-        return adjoins ? upload.names().stream().filter(isEarlier).toList() : List.of();
+        String prunedBefore = StoreLayout.prunedBefore(folder);
+        Predicate<String> isLost = isEarlier.and(each -> each.compareTo(prunedBefore) >= 0);
+        return adjoins ? upload.names().stream().filter(isLost).toList() : List.of();
     }
 
     private List<Flaw> audit(Folder view) {

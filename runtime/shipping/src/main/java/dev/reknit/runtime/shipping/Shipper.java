@@ -145,13 +145,14 @@ final class Shipper {
         if (before == null) {
             to.distrustUnsent();
         }
-        List<StoreFiles.Part> log = to.verify(cursor.advance(pin.first(), pin.position()));
+        List<StoreFiles.Part> segments = cursor.advance(pin.first(), pin.position());
+        List<StoreFiles.Part> log = to.verify(segments);
         Shipped shipped = new Shipped(pin, log.get(0).name());
         boolean onlyLogGrew = before != null
                 && before.firstSegment.equals(shipped.firstSegment)
                 && before.pin.snapshots().equals(pin.snapshots())
                 && !to.needsIndex();
-        List<StoreFiles.Part> parts = onlyLogGrew ? log : allFiles(to, log, pin);
+        List<StoreFiles.Part> parts = onlyLogGrew ? log : allFiles(to, segments, pin);
         Upload.Generation current = generation;
         if (before == null || to.needsIndex()) {
             current = to.index(pin.position(), millis, parts, () -> {

@@ -48,6 +48,12 @@ final class Upload {
     /** The files that are damaged or missing locally, and for which the site's copy is used instead. */
     private final Set<String> substituted = new HashSet<>();
 
+    /**
+     * The segments of which the site keeps records that were lost locally, each with the number of bytes by which later
+     * records are shifted at the site.
+     */
+    private final Map<String, Long> shifts = new HashMap<>();
+
     private final Set<String> lost = new HashSet<>();
     private final Map<Bundler.Content, Extent> uploaded = new ConcurrentHashMap<>();
 
@@ -109,6 +115,7 @@ final class Upload {
      */
     void distrustUnsent() {
         compared.retainAll(sent.keySet());
+        compared.removeAll(shifts.keySet()); // The shipment may have failed because the site's copy is damaged too.
     }
 
     /** Makes the next index drop every trace of erased records and deleted files from the site. */
@@ -148,24 +155,45 @@ final class Upload {
     /**
      * Checks local files before they are shipped. The caller has verified the records of segments.
      *
-     * @return the parts to ship
+     * @param parts as they are in the local folder
+     * @return the parts as they will be at the site
      * @throws StoreCorruptException if one is damaged, and the site has no copy of it
      */
     List<StoreFiles.Part> verify(List<StoreFiles.Part> parts) throws IOException {
         List<StoreFiles.Part> verified = new ArrayList<>();
         for (StoreFiles.Part each : parts) {
-            if (!compared.contains(each.name())) {
+            if (!compared.contains(each.name()) || !fits(shifted(each))) {
+                compared.remove(each.name()); // The comparison may fail after it has discarded the shift.
                 compare(each);
                 compared.add(each.name());
                 listener.progress();
             }
-            verified.add(substituted.contains(each.name()) ? retained(each.name()) : each);
+            verified.add(substituted.contains(each.name()) ? retained(each.name()) : shifted(each));
         }
         return verified;
     }
 
+    private long shift(String name) {
+        return shifts.getOrDefault(name, 0L);
+    }
+
+    private StoreFiles.Part shifted(StoreFiles.Part part) {
+        return shifted(part, shift(part.name()));
+    }
+
+    private StoreFiles.Part shifted(StoreFiles.Part part, long shift) {
+        return shift == 0
+                ? part
+                : new StoreFiles.Part(part.name(), sent(part.name()).size(), part.end() + shift, part.next());
+    }
+
+    private static boolean fits(StoreFiles.Part part) {
+        return part.end() <= part.bytes();
+    }
+
     private void compare(StoreFiles.Part part) throws IOException {
         String name = part.name();
+        boolean wasShifted = shifts.remove(name) != null;
         Flaw flaw;
         try {
             flaw = StoreLayout.verify(folder, name);
@@ -186,6 +214,14 @@ final class Upload {
             for (int i = 0; i < extents.size(); end += extents.get(i++).length()) {
                 if (end + extents.get(i).length() > part.end()
                         || !extents.get(i).isIn(file, end)) {
+                    long shift = bytesToKeep(part, file);
+                    if (shift > 0) {
+                        shifts.put(name, shift);
+                        if (!wasShifted) {
+                            listener.localDamage(name + " in " + folder + ": some records are lost");
+                        }
+                        return;
+                    }
                     if (StoreLayout.isSegment(name)) {
                         sent.put(name, new ShippedFile(part.bytes(), extents.subList(0, i)));
                     } else {
@@ -195,6 +231,23 @@ final class Upload {
                     return;
                 }
             }
+        }
+    }
+
+    /**
+     * Returns the size of the records that a segment has lost and that the site can keep; 0 if the local file must
+     * replace the site's copy. After an erasure it must, because the lost records may belong to the deleted object.
+     */
+    private long bytesToKeep(StoreFiles.Part part, DataFile file) throws IOException {
+        String name = part.name();
+        if (followsErasure || !StoreLayout.isSegment(name) || !names().contains(name)) {
+            return 0;
+        }
+        try (DataFile copy = new ShippedFolder(download, sent).open(name)) {
+            long bytes = StoreFiles.lostBytes(file, part.end(), copy, sent(name).end(), name);
+            return fits(shifted(part, bytes)) ? bytes : 0;
+        } catch (Download.DamageException alsoDamaged) {
+            return 0;
         }
     }
 
@@ -253,6 +306,7 @@ final class Upload {
         sent.putAll(index.files());
         compared.retainAll(sent.keySet());
         substituted.retainAll(sent.keySet());
+        shifts.keySet().retainAll(sent.keySet());
         uploaded.clear();
         lost.clear();
         download.forgetObjects();
@@ -339,7 +393,7 @@ final class Upload {
         private byte[] reread(Extent extent, long at) throws IOException {
             ByteBuffer bytes = ByteBuffer.allocate(extent.length());
             try (DataFile file = folder.open(part.name())) {
-                file.read(at, bytes);
+                file.read(Math.max(0, at - shift(part.name())), bytes);
             } catch (NoSuchFileException gone) {
                 return download.fetch(extent);
             }
@@ -349,7 +403,7 @@ final class Upload {
         List<Supplier<Extent>> withGrowth() throws IOException {
             for (long at = sent(part.name()).end(); at < part.end(); at += Bundler.LARGEST) {
                 try (DataFile file = folder.open(part.name())) {
-                    send(Extent.read(file, at, (int) Math.min(Bundler.LARGEST, part.end() - at)));
+                    send(Extent.read(file, at - shift(part.name()), (int) Math.min(Bundler.LARGEST, part.end() - at)));
                 }
             }
             endRun();

@@ -99,6 +99,29 @@ final class RecordComparison {
         return true;
     }
 
+    /** Implements {@link StoreFiles#lostBytes}. */
+    static long lostBytes(DataFile segment, long end, DataFile copy, long copyEnd, long first) throws IOException {
+        FileHeader header = FileHeader.read(segment, FileHeader.Kind.SEGMENT, first);
+        FileHeader same = FileHeader.read(copy, FileHeader.Kind.SEGMENT, first);
+        // The header of a segment that was missing has a new date, and possibly another extent.
+        if (header == null
+                || same == null
+                || header.version() != same.version()
+                || header.id() != same.id()
+                || header.check() != same.check()
+                || !header.key().equals(same.key())) {
+            return 0;
+        }
+        Frames own = new Frames(segment, header.extent(), header.id(), first);
+        Frames copied = new Frames(copy, same.extent(), same.id(), first);
+        while (copied.next()) {
+            if (!own.next() || !(own.isLost() || own.stored().equals(copied.stored()))) {
+                return 0;
+            }
+        }
+        return copied.nextOffset() == copyEnd && own.nextOffset() <= end ? copyEnd - own.nextOffset() : 0;
+    }
+
     /** Returns whether a record may be the remains of another. An erasure replaces it with a mark, or shortens it. */
     private static boolean isErased(Frames later, Frames earlier) {
         return later.type() == Frame.CLOSED

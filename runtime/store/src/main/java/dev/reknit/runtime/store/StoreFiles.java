@@ -181,6 +181,19 @@ public final class StoreFiles {
         return RecordComparison.continues(earlier, later, first, false);
     }
 
+    /**
+     * Returns the number of bytes by which a segment has shrunk since a copy was made, because marks have replaced lost
+     * records. Returns 0 if the copy differs in any other way than by having those records and lacking later ones.
+     *
+     * @param end the end of the segment's durable records
+     * @param copyEnd the number of bytes that were copied
+     */
+    public static long lostBytes(DataFile segment, long end, DataFile copy, long copyEnd, String name)
+            throws IOException {
+        long first = Long.parseLong(name.substring(0, name.indexOf('.')));
+        return RecordComparison.lostBytes(segment, end, copy, copyEnd, first);
+    }
+
     /** Returns whether the last record of a log is the mark of a clean close. */
     public static boolean endsWithClose(Folder folder) throws IOException {
         List<Long> firsts = Segments.in(folder);

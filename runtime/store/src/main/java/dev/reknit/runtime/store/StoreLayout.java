@@ -119,9 +119,9 @@ public final class StoreLayout {
         RecoveryStart.prune(folder, position);
     }
 
-    /** Returns whether a store has recorded the oldest segment that recovery needs, and has that segment. */
-    public static boolean hasRecoveryStart(Folder folder) throws IOException {
-        return RecoveryStart.isInJournal(folder);
+    /** Returns a segment name before which {@link #pruneRetained} has deleted all segments, if it has deleted any. */
+    public static String prunedBefore(Folder folder) throws IOException {
+        return Segments.name(RecoveryStart.prunedBefore(folder));
     }
 
     /** Returns whether a file belongs to the store: its data, and the bookkeeping that copies leave out. */
