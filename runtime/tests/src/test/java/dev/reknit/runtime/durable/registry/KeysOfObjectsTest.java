@@ -26,7 +26,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -65,7 +64,7 @@ class KeysOfObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("integration")
+    @org.junit.jupiter.api.Tag("integration")
     void setsThatLeadToEachOther_asFarAsAGraphGoes(boolean byMaps) {
         try (World ignored = new World(disk)) {
             People people = new People();
