@@ -229,6 +229,9 @@ class EventCodesTest {
                 Object[] values = Stream.of(types)
                         .map(each -> samples.getOrDefault(each, Array.get(Array.newInstance(each, 1), 0)))
                         .toArray();
+                if (type == Event.AttemptFailed.class || type == Event.GaveUp.class) {
+                    values[values.length - 1] = "HTTP 503"; // An empty status is not logged.
+                }
                 Event event = (Event) type.getConstructor(types).newInstance(values);
                 if (event.eventCode().equals(code)) {
                     return event;

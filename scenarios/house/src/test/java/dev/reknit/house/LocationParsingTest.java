@@ -43,6 +43,7 @@ class LocationParsingTest {
             S3Site URI.create endpoint
             SiteAddress new URI text
             # Stored data, and names inside a backup or database.
+            FailureReader new URL text
             FileNames Path.of URI.create
             FileNames Path.of text
             JdbcFolderView new File row
