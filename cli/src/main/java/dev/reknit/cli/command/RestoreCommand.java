@@ -78,7 +78,9 @@ public final class RestoreCommand extends RepositoryCommand {
     @Option(
             names = "--site",
             paramLabel = "SITE",
-            description = "The site that the store is shipped to, whose journal continues the backups up to --at.")
+            description =
+                    "The site that the store is shipped to. The restored store replaces its history, and its journal"
+                            + " continues the backups up to --at.")
     private @Nullable BackupTarget site;
 
     @Option(
@@ -168,7 +170,7 @@ public final class RestoreCommand extends RepositoryCommand {
 
     /** The newest backup at a site is usually older than the store that was shipped there. */
     private void noteLaterCalls(Backup restored) {
-        try (Standby shipped = target.site()) {
+        try (Standby shipped = (site == null ? target : site).site()) {
             if (shipped != null
                     && shipped.histories().stream()
                             .limit(1)
@@ -179,14 +181,13 @@ public final class RestoreCommand extends RepositoryCommand {
         }
     }
 
-    /** Opens the site whose journal may continue the backups; null if there is none, or no moment is restored. */
+    /** Opens the site of the store; null if there is none, or the restore has no use for it. */
     private @Nullable Standby openSite(@Nullable PointInTime moment) {
-        if ((site != null || history != null) && moment == null) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--site and --history need --at. For the newest state of a site, see: reknit takeover");
+        boolean usesSite = moment != null || path.isEmpty();
+        if ((history != null && moment == null) || (site != null && !usesSite)) {
+            throw new ParameterException(spec.commandLine(), "--history needs --at, and so does --site for one object");
         }
-        Standby shipped = moment == null ? null : (site == null ? target : site).site();
+        Standby shipped = usesSite ? (site == null ? target : site).site() : null;
         if (site != null && shipped == null) {
             throw new CannotException("No store was shipped to " + site + ". Name the site that ship.to names.");
         }

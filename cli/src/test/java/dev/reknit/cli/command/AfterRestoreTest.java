@@ -11,9 +11,18 @@ import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.ShippedShops;
 import dev.reknit.cli.ShippedShops.Moment;
 import dev.reknit.cli.Shops;
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.internal.History;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -279,6 +288,93 @@ class AfterRestoreTest {
 
         service.folder = restored;
         assertThatThrownBy(service::load).hasMessageContaining("cannot be shipped");
+    }
+
+    /** Dates the only branch of a restored store as a host with a wrong clock would have. */
+    private static void skewClockOfRestore(Path store, Duration skew) throws IOException {
+        int offsetOfBegan = Integer.BYTES + 4 * Long.BYTES;
+        try (Folder folder = DiskFolder.open(store)) {
+            History history = History.of(folder);
+            assertThat(history.branches()).hasSize(1);
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            history.write(new DataOutputStream(out));
+            byte[] bytes = out.toByteArray();
+            ByteBuffer.wrap(bytes)
+                    .putLong(offsetOfBegan, history.began().plus(skew).toEpochMilli());
+            History.read(new DataInputStream(new ByteArrayInputStream(bytes))).saveIn(folder);
+        }
+    }
+
+    @Test
+    void skewedClockThatIsAhead_doesNotLetAStaleRestoreDisplaceTheCurrentStore() throws IOException {
+        Path primary = service.folder;
+        Path stale = service.newFolder();
+        Map<String, Integer> backedUp = service.mark().sales();
+        service.reknit(0, "restore", service.backups, "--to", stale);
+        skewClockOfRestore(stale, Duration.ofDays(1));
+        replaceAt(sellTwice(2));
+        service.with("backup.every", "0s").assertStartsAndShips();
+
+        service.folder = stale;
+        assertThatThrownBy(service::load).hasMessageContainingAll("cannot be shipped", "--replace --site", "takeover");
+        service.folder = primary;
+        service.notices.clear();
+        service.assertStartsAndShips();
+
+        // Only the site has the current history, so the remedy has to name it.
+        service.folder = stale;
+        service.reknit(0, "restore", service.backups, "--to", stale, "--replace");
+        assertThatThrownBy(service::load).hasMessageContaining("--replace --site");
+        service.reknit(0, "restore", service.backups, "--to", stale, "--replace", "--site", service.site);
+        service.expect(backedUp);
+        service.notices.clear();
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void skewedClockThatIsBehind_doesNotHinderASecondRestoreToAnEarlierMoment() throws IOException {
+        Moment earlier = sellTwice(2);
+        Moment later = sellTwice(3);
+        backUp();
+        replaceAt(later);
+        service.assertStartsAndShips();
+
+        replaceAt(earlier);
+        skewClockOfRestore(service.folder, Duration.ofDays(-1));
+
+        service.assertStartsAndShips();
+        Moment moment = sellTwice(4);
+        backUp();
+        assertRestores(moment, service.backups);
+    }
+
+    @Test
+    void twoRestoresWithoutAStart_replaceAHistoryThatNoBackupHas() {
+        Moment first = sellTwice(2);
+        Moment second = sellTwice(3);
+        Moment third = sellTwice(4);
+        backUp();
+        replaceAt(third);
+        service.with("backup.every", "0s").assertStartsAndShips();
+
+        replaceAt(second);
+        replaceAt(first);
+
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void restoreOverAStoreWithoutHistoryFiles_replacesTheHistoryThatItShipped() throws IOException {
+        Moment moment = sellTwice(2);
+        backUp();
+        replaceAt(moment);
+        service.with("backup.every", "0s").assertStartsAndShips();
+        Files.delete(service.folder.resolve("journal-history"));
+        Files.delete(service.folder.resolve("journal-history-copy"));
+
+        replaceAt(moment);
+
+        service.assertStartsAndShips();
     }
 
     @Test

@@ -452,7 +452,8 @@ public final class BackupRepository implements AutoCloseable {
             Selection selection, FolderRestore.Existing existing, Consumer<BackupProgress> progress) {
         return attempt("restore backup " + selection.manifest().number() + " to " + selection.target(), () -> {
             try (ChunkReader reader = storage.reader(selection.manifest().key())) {
-                return new FolderRestore(selection, reader, existing, progress).run();
+                return new FolderRestore(selection, reader, existing, progress)
+                        .run(storage.catalog().of(selection.manifest().backup().source()));
             }
         });
     }

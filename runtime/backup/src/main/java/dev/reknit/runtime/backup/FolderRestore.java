@@ -71,6 +71,9 @@ final class FolderRestore {
     /** The stores that are being restored, locked and marked as unfinished, by their paths in the backup. */
     private final Map<String, DiskFolder> stores = new HashMap<>();
 
+    /** The histories that the folders of these stores had before the restore. */
+    private final Map<String, History> formerHistories = new HashMap<>();
+
     private final Set<String> damaged = new LinkedHashSet<>();
     private @Nullable StoreException damage;
     private long files;
@@ -126,7 +129,12 @@ final class FolderRestore {
         this.progress = progress;
     }
 
-    BackupProgress run() throws IOException {
+    /**
+     * Runs the restore.
+     *
+     * @param ofSource all backups of the source, whose histories a restored store replaces
+     */
+    BackupProgress run(List<Manifest> ofSource) throws IOException {
         checkIsFree();
         if (existing == Existing.COMPARED) {
             StoreFolders.refuseOpen(target, spared);
@@ -134,7 +142,7 @@ final class FolderRestore {
         }
         expected = selection.manifest().backup().bytes();
         try {
-            putAll();
+            putAll(ofSource);
         } finally {
             release();
         }
@@ -157,7 +165,7 @@ final class FolderRestore {
         }
     }
 
-    private void putAll() throws IOException {
+    private void putAll(List<Manifest> ofSource) throws IOException {
         for (Entry entry : entries) {
             if (selection.includes(entry)) {
                 tryToPut(entry);
@@ -181,7 +189,8 @@ final class FolderRestore {
                         .branch(
                                 History.Cause.RESTORE,
                                 store.position(),
-                                selection.manifest().backup().begun())
+                                selection.manifest().backup().begun(),
+                                knownHistories(ofSource, each.getKey()))
                         .saveIn(each.getValue());
                 new UnfinishedRestore(each.getValue()).finish();
             }
@@ -198,6 +207,19 @@ final class FolderRestore {
             changed.add(target.getParent());
         }
         Parallel.map(changed, Parallel.FSYNCS, FolderRestore::sync);
+    }
+
+    /** Returns the histories that the store at a path has in the backups, and had at the destination. */
+    private List<History> knownHistories(List<Manifest> ofSource, String path) {
+        List<History> known = new ArrayList<>();
+        for (Manifest each : ofSource) {
+            Origin.StoreMark store = each.origin().storeAt(path);
+            if (store != null) {
+                known.add(store.info().history());
+            }
+        }
+        known.add(formerHistories.getOrDefault(path, History.ORIGINAL));
+        return known;
     }
 
     private void restoreAttributes(Open folder) throws IOException {
@@ -352,6 +374,7 @@ final class FolderRestore {
             if (selection.restoresStoreAt(entry.path())) {
                 DiskFolder store = DiskFolder.open(place);
                 stores.put(entry.path(), store);
+                formerHistories.put(entry.path(), History.of(store));
                 UnfinishedRestore unfinished = new UnfinishedRestore(store);
                 unfinished.begin("");
                 unfinished.clear();

@@ -116,7 +116,10 @@ public final class StoreRestore {
         return this;
     }
 
-    /** Lets a point-in-time restore use the journals of a site, which has to stay open. */
+    /**
+     * Makes the restored store replace the histories of a site, whose journals a point-in-time restore also uses. The
+     * site has to stay open.
+     */
     public StoreRestore using(Standby site) {
         shipped = site.histories();
         return this;
@@ -169,11 +172,21 @@ public final class StoreRestore {
                 refuseDamaged(backup, files);
             }
             String copyId = continuedCopyId();
-            finish(copy(files, target), history.branch(History.Cause.RESTORE, backup.position(), asOf), copyId);
+            History restored = history.branch(History.Cause.RESTORE, backup.position(), asOf, knownHistories(target));
+            finish(copy(files, target), restored, copyId);
             return backup.position();
         } catch (IOException e) {
             throw failure(target, e);
         }
+    }
+
+    /** Returns the histories of the backups, of the site, and of the target, which must not have been modified yet. */
+    private List<History> knownHistories(Folder target) throws IOException {
+        List<History> known = new ArrayList<>();
+        Archive.detailsOf(backups, source).forEach(each -> known.add(each.info().history()));
+        shipped.forEach(each -> known.add(each.info().history()));
+        known.add(History.of(target));
+        return known;
     }
 
     private @Nullable String continuedCopyId() {
@@ -276,7 +289,8 @@ public final class StoreRestore {
     private long all(Archive archive, Timeline timeline, Folder target, boolean isStaged) throws IOException {
         requireComplete(archive, timeline);
         Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline));
-        History history = archive.history().branch(History.Cause.RESTORE, timeline.last(), asOf(archive.moment()));
+        History history = archive.history()
+                .branch(History.Cause.RESTORE, timeline.last(), asOf(archive.moment()), knownHistories(target));
         String copyId = continuedCopyId();
         if (!isStaged || !archive.isJoined()) {
             finish(write(archive, timeline, files, target), history, copyId);

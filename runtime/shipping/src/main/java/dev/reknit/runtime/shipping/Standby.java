@@ -240,7 +240,10 @@ public final class Standby implements AutoCloseable {
                 check.accept(folder);
             }
             Shipment shipment = shipment(last, term.token());
-            History history = last.history().branch(History.Cause.TAKEOVER, last.position(), shipment.time());
+            // The site's newest history differs from the fetched one if an earlier generation was chosen.
+            Manifest newest = Objects.requireNonNullElse(store.newestIndex(), last);
+            History history = last.history()
+                    .branch(History.Cause.TAKEOVER, last.position(), shipment.time(), List.of(newest.history()));
             adopt(term, last, history);
             history.saveIn(folder);
             inherit(folder, term, last);

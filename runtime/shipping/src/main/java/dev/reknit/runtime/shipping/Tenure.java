@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The right of one store to ship to one site, as determined by the site's {@link Terms}. A {@link StoreFailedException}
- * from this class means that the store does not have this right, and must stop. A restored store has the right to continue at the site of its original, unless that is running, or the site has the {@link History} of a later restore or takeover. Only one thread begins terms; any
- * thread may confirm them.
+ * from this class means that the store does not have this right, and must stop. A restored store has the right to
+ * continue at the site of its original, unless that is running, or the site has a {@link History} that the restore has
+ * not replaced. Only one thread begins terms; any thread may confirm them.
  */
 final class Tenure {
     /** The name of the object that an operator creates to confirm that the site is empty because its data was lost. */
@@ -108,6 +109,7 @@ final class Tenure {
         if (last == null || ticket().owns(last) || (isRestored() && supersedesTheSite())) {
             return last;
         }
+        rejectUnreplacedHistory();
         Term next = terms.read(ticket().token() + 1);
         throw ticket().owns(terms.read(ticket().token()))
                 ? takenOver(next == null || ticket().owns(next) ? last : next)
@@ -118,7 +120,26 @@ final class Tenure {
     private boolean supersedesTheSite() throws IOException {
         Download download = new Download(site, ObjectName.STORE);
         Manifest there = download.newestIndex();
-        return there != null && history.supersedes(there.history()) && isSameStore(download, there);
+        if (there == null) {
+            return false;
+        }
+        // The ticket names the folder's former history, even if an interrupted restore has deleted the history files.
+        boolean wasInThisFolder = isRestored() && there.history().id() == ticket().history();
+        return (wasInThisFolder || history.supersedes(there.history())) && isSameStore(download, there);
+    }
+
+    /** Throws if this store was restored, and the site has it in a history that the restore has not replaced. */
+    private void rejectUnreplacedHistory() throws IOException {
+        Download download = new Download(site, ObjectName.STORE);
+        Manifest there = isRestored() ? download.newestIndex() : null;
+        if (there != null && there.history().id() != history.id() && isSameStore(download, there)) {
+            throw new StoreFailedException(
+                    "The store in " + folder + " cannot be shipped to " + site + ": the site has history "
+                            + there.history() + ", which the restore of this store has not replaced. To abandon that"
+                            + " history, restore again with --replace --site " + quoted(site)
+                            + ". To continue with it, run: reknit takeover " + quoted(site) + " --to FOLDER",
+                    null);
+        }
     }
 
     private boolean isSameStore(Download download, Manifest there) throws IOException {
@@ -207,6 +228,7 @@ final class Tenure {
             return;
         }
         if (position > Math.min(shared, ticket().resumedAt())) {
+            rejectUnreplacedHistory();
             throw notOurs("its journal goes up to position " + position + ", and this is an older copy, of position "
                     + Math.min(shared, ticket().resumedAt()));
         }

@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +115,7 @@ public final class ArchiveSearch {
         for (Details each : moment.isTime() ? all : List.<Details>of()) {
             CopyInfo info = each.info();
             Long before = ends.put(info.history().id(), info.lastRecord());
-            if (info.history().began().isBefore(selected.began())
+            if (isEarlier(info.history(), selected)
                     && moment.isBehind(each.backup())
                     && !info.leadsTo(selected)
                     && (before == null || before < info.lastRecord())) {
@@ -135,30 +137,43 @@ public final class ArchiveSearch {
         if (!moment.isTime()) {
             return Objects.requireNonNullElseGet(
                     ofNamedBackup(),
-                    () -> copies.stream()
-                            .filter(each -> each.lastRecord() + 1 >= moment.position())
-                            .map(CopyInfo::history)
-                            .max(Comparator.comparing(History::began))
-                            .orElse(History.ORIGINAL));
+                    () -> latest(
+                            copies.stream()
+                                    .filter(each -> each.lastRecord() + 1 >= moment.position())
+                                    .map(CopyInfo::history)
+                                    .distinct()
+                                    .toList(),
+                            History::began));
         }
         // A backup shows that its history had begun, even if the clock of the restore was ahead.
         Map<Long, Instant> firstBackups = new HashMap<>();
         all.forEach(each -> firstBackups.putIfAbsent(
                 each.info().history().id(), each.backup().begun()));
-        History selected = History.ORIGINAL;
-        Instant latest = Instant.MIN;
-        for (History each : copies.stream()
+        Function<History, Instant> began =
+                each -> Collections.min(List.of(each.began(), firstBackups.getOrDefault(each.id(), Instant.MAX)));
+        List<History> begun = copies.stream()
                 .map(CopyInfo::history)
                 .distinct()
                 .flatMap(history -> history.lineage().stream())
-                .toList()) {
-            Instant began = Collections.min(List.of(each.began(), firstBackups.getOrDefault(each.id(), Instant.MAX)));
-            if (began.isAfter(latest) && !began.isAfter(moment.time())) {
-                selected = each;
-                latest = began;
-            }
-        }
-        return selected;
+                .filter(each -> !began.apply(each).isAfter(moment.time()))
+                .toList();
+        return latest(begun, began);
+    }
+
+    /** Returns the history that no other has replaced. Clocks decide only if there are several. */
+    private static History latest(List<History> histories, Function<History, Instant> began) {
+        Set<Long> replaced = new HashSet<>();
+        histories.forEach(each -> replaced.addAll(each.predecessors()));
+        return histories.stream()
+                .filter(each -> !replaced.contains(each.id()))
+                .max(Comparator.comparing(began))
+                .orElse(History.ORIGINAL);
+    }
+
+    /** Returns whether one history precedes another. Clocks decide only if neither has replaced the other. */
+    private static boolean isEarlier(History one, History other) {
+        return other.predecessors().contains(one.id())
+                || (!one.predecessors().contains(other.id()) && one.began().isBefore(other.began()));
     }
 
     /** Returns the history of the backup whose end the moment is; null if there is no such backup. */

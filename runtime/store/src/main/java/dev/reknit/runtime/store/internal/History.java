@@ -8,10 +8,13 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,9 @@ public record History(List<Branch> branches) {
     /** Older branches are forgotten, and their copies then count as unrelated. */
     private static final int MAX_BRANCHES = 1_000;
 
+    /** A branch forgets the oldest of the histories that it replaces, and no longer supersedes them. */
+    private static final int MAX_REPLACED = 1_000;
+
     /** The operation that began a branch. The ordinal is stored. */
     public enum Cause {
         RESTORE,
@@ -49,9 +55,12 @@ public record History(List<Branch> branches) {
      *
      * @param position the last position that it shares with its parent
      * @param asOf it has all calls that were acknowledged before this time; the epoch if that is unknown
-     * @param began the time at which it replaced the store's previous history, which need not be its parent
+     * @param began the time at which it became the store's history, by the clock of one host; only for selecting the
+     *     history of a moment
+     * @param replaced the ids of the histories that it replaces, besides its ancestors and those that they replace
      */
-    public record Branch(long id, long parent, long position, Instant asOf, Instant began, Cause cause) {}
+    public record Branch(
+            long id, long parent, long position, Instant asOf, Instant began, Cause cause, List<Long> replaced) {}
 
     public long id() {
         return branches.isEmpty() ? 0 : last().id;
@@ -68,20 +77,53 @@ public record History(List<Branch> branches) {
 
     /** Returns a new history that has the records of this one up to a position. */
     public History branch(Cause cause, long position, Instant asOf) {
+        return branch(cause, position, asOf, List.of());
+    }
+
+    /**
+     * Returns a new history that has the records of this one up to a position, and also replaces other histories.
+     *
+     * @param others the histories that the operation has found in copies of the store, the most recent last
+     */
+    public History branch(Cause cause, long position, Instant asOf, Collection<History> others) {
         List<Branch> kept = new ArrayList<>(branches);
         long parent = id();
         while (!kept.isEmpty() && kept.get(kept.size() - 1).position > position) {
             parent = kept.remove(kept.size() - 1).parent;
         }
-        kept.add(new Branch(new SplittableRandom().nextLong() | 1, parent, position, asOf, afterBeginning(), cause));
-        return new History(List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_BRANCHES), kept.size())));
+        Set<Long> ids = predecessors();
+        ids.add(id());
+        for (History each : others) {
+            ids.addAll(each.predecessors());
+            ids.add(each.id());
+        }
+        ids.removeAll(new History(kept).predecessors());
+        ids.remove(parent);
+        long id = new SplittableRandom().nextLong() | 1;
+        kept.add(new Branch(id, parent, position, asOf, afterBeginning(), cause, tail(List.copyOf(ids), MAX_REPLACED)));
+        return new History(tail(kept, MAX_BRANCHES));
+    }
+
+    private static <T> List<T> tail(List<T> all, int limit) {
+        return List.copyOf(all.subList(Math.max(0, all.size() - limit), all.size()));
+    }
+
+    /** Returns a new set with the ids of the ancestors, and of the histories that this one or an ancestor replaces. */
+    public Set<Long> predecessors() {
+        Set<Long> ids = new LinkedHashSet<>();
+        for (Branch each : branches) {
+            ids.add(each.parent);
+            ids.addAll(each.replaced);
+        }
+        return ids;
     }
 
     /** Returns this history with the present as its beginning. It must have a branch. */
     public History beginningNow() {
         Branch last = last();
         List<Branch> all = new ArrayList<>(branches.subList(0, branches.size() - 1));
-        all.add(new Branch(last.id, last.parent, last.position, last.asOf, afterBeginning(), last.cause));
+        all.add(new Branch(
+                last.id, last.parent, last.position, last.asOf, afterBeginning(), last.cause, last.replaced));
         return new History(List.copyOf(all));
     }
 
@@ -127,7 +169,7 @@ public record History(List<Branch> branches) {
 
     /** Returns whether a restore or a takeover has deliberately put this history in the place of another. */
     public boolean supersedes(History other) {
-        return isPromotedSince(other.id()) && began().isAfter(other.began());
+        return isPromotedSince(other.id()) && predecessors().contains(other.id());
     }
 
     /** Returns whether this history comes from a restore or takeover that the history with the given id lacks. */
@@ -190,6 +232,10 @@ public record History(List<Branch> branches) {
             out.writeLong(each.asOf.toEpochMilli());
             out.writeLong(each.began.toEpochMilli());
             out.writeByte(each.cause.ordinal());
+            out.writeInt(each.replaced.size());
+            for (long id : each.replaced) {
+                out.writeLong(id);
+            }
         }
     }
 
@@ -202,9 +248,18 @@ public record History(List<Branch> branches) {
                     in.readLong(),
                     Instant.ofEpochMilli(in.readLong()),
                     Instant.ofEpochMilli(in.readLong()),
-                    Cause.values()[in.readByte()]));
+                    Cause.values()[in.readByte()],
+                    readIds(in)));
         }
         return new History(List.copyOf(branches));
+    }
+
+    private static List<Long> readIds(DataInputStream in) throws IOException {
+        List<Long> ids = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            ids.add(in.readLong());
+        }
+        return List.copyOf(ids);
     }
 
     /** Returns the id as commands print it: empty for the original. */

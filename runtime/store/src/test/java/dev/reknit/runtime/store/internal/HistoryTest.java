@@ -67,6 +67,23 @@ class HistoryTest {
     }
 
     @Test
+    void sibling_isSupersededOnlyIfItWasRecorded() {
+        History first = ORIGINAL.branch(RESTORE, 5, EPOCH);
+        History second = ORIGINAL.branch(RESTORE, 5, EPOCH, List.of(first));
+        History third = ORIGINAL.branch(RESTORE, 5, EPOCH, List.of(second));
+        History unaware = ORIGINAL.branch(RESTORE, 5, EPOCH);
+
+        assertThat(second.supersedes(first)).isTrue();
+        assertThat(third.supersedes(first)).isTrue();
+        assertThat(second.branch(TAKEOVER, 9, EPOCH).supersedes(first)).isTrue();
+        assertThat(second.branch(RESTORE, 3, EPOCH).predecessors())
+                .containsExactlyInAnyOrder(ORIGINAL.id(), first.id(), second.id());
+        assertThat(first.beginningNow().supersedes(second)).isFalse();
+        assertThat(unaware.beginningNow().supersedes(first)).isFalse();
+        assertThat(first.supersedes(unaware)).isFalse();
+    }
+
+    @Test
     void forgottenAncestor_countsAsUnrelated() {
         History history = ORIGINAL;
         for (int i = 1; i <= 1_001; i++) {
@@ -79,8 +96,8 @@ class HistoryTest {
 
     @Test
     void file_hasTheDocumentedFormat(@TempDir Path path) throws IOException {
-        History history = new History(
-                List.of(new History.Branch(0x11, 0, 5, Instant.ofEpochMilli(6), Instant.ofEpochMilli(7), TAKEOVER)));
+        History history = new History(List.of(new History.Branch(
+                0x11, 0, 5, Instant.ofEpochMilli(6), Instant.ofEpochMilli(7), TAKEOVER, List.of(0x21L))));
         try (Folder folder = DiskFolder.open(path)) {
             history.saveIn(folder);
 
@@ -88,6 +105,6 @@ class HistoryTest {
         }
         assertThat(HexFormat.of().formatHex(Files.readAllBytes(path.resolve("journal-history"))))
                 .matches("01" + "00000001" + "0000000000000011" + "0000000000000000" + "0000000000000005"
-                        + "0000000000000006" + "0000000000000007" + "01" + ".{8}");
+                        + "0000000000000006" + "0000000000000007" + "01" + "00000001" + "0000000000000021" + ".{8}");
     }
 }
