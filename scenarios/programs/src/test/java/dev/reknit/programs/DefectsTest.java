@@ -44,7 +44,7 @@ class DefectsTest {
             new Defect("elements as arguments are copies", "Identities", "has", "numberOf"),
             new Defect("copied parts as arguments are not taken back", "Identities|TouchLog", "", "reachElement|touch"),
             new Defect("a returned call that throws is struck out", "Replay", "call", "isGivenUp", 1),
-            new Defect("durable objects within another are copied", "SaveableSerializer", "", "listener"),
+            new Defect("durable objects within another are copied", "SaveableSerializer", "", "listenerOf"),
             new Defect(
                     "what was written to the log between two calls is not read", "LoggedCheckpoints", "read", "take"),
             new Defect("a call is acknowledged before it is safe", "ObjectLog", "await", "awaitDurable"));
