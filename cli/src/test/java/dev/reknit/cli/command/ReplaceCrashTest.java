@@ -31,8 +31,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("integration")
 @Timeout(600)
 class ReplaceCrashTest {
-    private static final int STRIDE = Boolean.getBoolean("reknit.slow") ? 1 : 7;
-
     private final BackupRepository backups = BackupRepository.open(new SimulatedDisk().open(), null);
     private final Shops shops = new Shops();
     private final Map<String, Integer> then = new TreeMap<>();
@@ -54,7 +52,7 @@ class ReplaceCrashTest {
             PackedStore.compact();
         });
         int refused = 0;
-        for (int at = 1; ; at += STRIDE) {
+        for (int at = 1; ; at++) {
             SimulatedDisk disk = new SimulatedDisk();
             original.files().forEach(disk::put);
             disk.crashAt(at);

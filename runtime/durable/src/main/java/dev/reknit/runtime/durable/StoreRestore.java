@@ -221,7 +221,8 @@ public final class StoreRestore {
      */
     public long all(Moment moment, Folder target) {
         try {
-            boolean hasStore = hasStore(new UnfinishedRestore(target));
+            // In the middle of a staged replacement, its marker may be the only sign of the store.
+            boolean hasStore = hasStore(StagedFolder.isInterrupted(target) ? target : new UnfinishedRestore(target));
             if (hasStore) {
                 StagedFolder.finishInterrupted(target);
             }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * @param key the id of the key; empty if the file is not encrypted
  */
 record FileHeader(int version, Kind kind, long id, long number, long extent, long created, long check, String key) {
+    /** The flaw of a store that has the marker of an unfinished repair or restore. */
+    static final String INTERRUPTED = "a repair or restore of this store was interrupted; run it again";
+
     static final int BYTES = 128;
     static final int VERSION = 4;
 
@@ -165,7 +168,7 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
             return "a restore into this store was interrupted; run it again, with --replace";
         }
         if (bytes.getLong(0) == StoreLayout.REPAIR_MAGIC) {
-            return "a repair or restore of this store was interrupted; run it again";
+            return INTERRUPTED;
         }
         if (bytes.getInt(CHECKSUM) != checksum(bytes)) {
             return "the header's checksum is wrong";

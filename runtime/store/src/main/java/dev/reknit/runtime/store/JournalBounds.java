@@ -74,7 +74,11 @@ final class JournalBounds {
     static void require(Folder folder) throws IOException {
         List<Flaw> flaws = check(folder);
         if (!flaws.isEmpty()) {
-            throw new StoreCorruptException(folder.toString(), flaws.get(0));
+            // Segment 0 marks an operation that is replacing the segments, so none is lost.
+            Flaw reported = Segments.in(folder).contains(0L)
+                    ? Flaw.damaged(Segments.name(0), 0, FileHeader.INTERRUPTED)
+                    : flaws.get(0);
+            throw new StoreCorruptException(folder.toString(), reported);
         }
     }
 
