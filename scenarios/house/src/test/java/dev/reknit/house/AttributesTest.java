@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 
 /** The tables of attributes on the pages of policies have all attributes of the annotations, with the defaults that these have. */
 class AttributesTest {
-    private static final Pattern PAGES = Pattern.compile("docs/(policies/.*|redundancy\\.md)");
+    private static final Pattern PAGES = Pattern.compile("docs/(policies/.*|reference/.*|redundancy\\.md)");
     private static final Pattern TITLE = Pattern.compile("# `@(\\w+)`.*");
+    private static final String TABLE = "| attribute | default |";
     private static final Pattern NAME = Pattern.compile("`(\\w+)`");
     private static final Map<ChronoUnit, String> UNITS =
             Map.of(ChronoUnit.MILLIS, "ms", ChronoUnit.SECONDS, "s", ChronoUnit.MINUTES, "minutes");
@@ -29,16 +30,20 @@ class AttributesTest {
     @Test
     void tables_haveAllAttributesWithTheirDefaults() throws ReflectiveOperationException {
         List<String> wrong = new ArrayList<>();
-        int pages = 0;
+        Set<String> checked = new HashSet<>();
         for (Source page : House.sources(".md")) {
             Matcher title = TITLE.matcher(page.lines().get(0));
-            if (PAGES.matcher(page.path()).matches() && title.matches()) {
-                pages++;
+            if (PAGES.matcher(page.path()).matches()
+                    && title.matches()
+                    && page.text().contains(TABLE)) {
+                checked.add(title.group(1));
                 Class<?> annotation = Class.forName("dev.reknit." + title.group(1));
                 check(page, annotation.asSubclass(Annotation.class), wrong);
             }
         }
-        assertThat(pages).isEqualTo(9);
+        assertThat(checked)
+                .contains("Retry", "Timeout", "CircuitBreaker", "RateLimit", "Bulkhead")
+                .contains("Hedge", "Fallback", "Classify", "Redundant");
         assertThat(wrong).isEmpty();
     }
 
@@ -52,7 +57,7 @@ class AttributesTest {
         }
         boolean inTable = false;
         for (String line : page.lines()) {
-            inTable = line.startsWith("| attribute | default |") || inTable && line.startsWith("|");
+            inTable = line.startsWith(TABLE) || inTable && line.startsWith("|");
             String[] cells = line.split(" *\\| *");
             if (!inTable || !cells[1].startsWith("`")) {
                 continue;

@@ -3,6 +3,7 @@ package dev.reknit.house;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.house.House.Source;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +49,17 @@ class DocumentsTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    /** The navigation of the site is generated from the index. */
+    @Test
+    void everyPage_isInTheIndex() throws IOException {
+        String index = Files.readString(House.root().resolve("docs/README.md"));
+        assertThat(pages)
+                .map(Source::path)
+                .filteredOn(each -> each.startsWith("docs/") && !each.equals("docs/README.md"))
+                .filteredOn(each -> !index.contains("](" + each.substring("docs/".length()) + ")"))
+                .isEmpty();
     }
 
     @Test

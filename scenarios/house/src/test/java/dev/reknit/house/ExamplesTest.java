@@ -39,8 +39,12 @@ class ExamplesTest {
             "/(reknit-|runtime/)(policies|state|store|backup|shipping|durable)/|annotations/|/caffeine/|/slf4j-api/");
     private static final Pattern RULES = Pattern.compile("(?ms)^```rules\\n(.*?)^```$");
 
+    /** {@code -Dreknit.pages=retry} checks only the pages whose paths contain a match. */
+    private static final Pattern SELECTED = Pattern.compile(System.getProperty("reknit.pages", ""));
+
     private final List<Examples> pages = House.sources(".md").stream()
             .filter(each -> each.path().startsWith("docs/"))
+            .filter(each -> SELECTED.matcher(each.path()).find())
             .map(Examples::new)
             .toList();
 
