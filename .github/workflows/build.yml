@@ -58,3 +58,25 @@ jobs:
         with:
           name: test-reports-${{ matrix.part }}
           path: "**/target/surefire-reports"
+
+  site:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Install micromamba, which site/build uses to install MkDocs
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - name: Build the manual and its javadoc
+        run: bash site/build
+      - uses: actions/upload-artifact@v4
+        with:
+          name: manual
+          path: target/manual
