@@ -1,7 +1,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
     <modelVersion>4.0.0</modelVersion>
     <groupId>com.acme</groupId>
-    <artifactId>visits</artifactId>
+    <artifactId>example</artifactId>
     <version>1</version>
     <properties>
         <maven.compiler.source>17</maven.compiler.source>

@@ -12,10 +12,14 @@ def run = { String... program ->
     output
 }
 
-String first = run('Visits')
-assert first.contains('Hello, visit 1')
-assert first.count('code=ATTEMPT_FAILED method=Visits.greeting() attempt=') == 2
-assert first.contains('code=CALL_RECOVERED method=Visits.greeting() attempts=3')
-assert run('Visits').contains('Hello, visit 2')
+// The path for calls needs no store.
+String first = run('Greeting')
+assert first.contains('Hello')
+assert first.count('code=ATTEMPT_FAILED method=Greeting.greeting() attempt=') == 2
+assert first.contains('code=CALL_RECOVERED method=Greeting.greeting() attempts=3')
+assert !new File(basedir, 'reknit-store').exists()
+
+assert run('Visits').contains('visit 1')
+assert run('Visits').contains('visit 2')
 
 assert run('Quotes', 'invoker.properties').contains('invoker.goals')

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Binds Reknit's meters to Micrometer registries, under the names in {@code docs/metrics.md}, until it is closed.
+ * Binds Reknit's meters to Micrometer registries, under the names in {@code docs/reference/metrics.md}, until it is
+ * closed.
  *
  * <pre>{@code
  * ReknitMeters meters = new ReknitMeters();

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
@@ -26,6 +27,7 @@ import javax.tools.ToolProvider;
  */
 final class Examples {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\n(.*?)^```$(?:\\s*^```text\\n(.*?)^```$)?");
+    private static final Pattern SETTINGS = Pattern.compile("(?ms)^```properties applied\\n(.*?)^```$");
     private static final Pattern IMPORT = Pattern.compile("(?m)^import [^;]+;$");
     private static final Pattern PROGRAM = Pattern.compile("(?s)(?:.*\\n|^)[\\w ]*class (\\w+).*? static void main\\(");
     private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();
@@ -35,12 +37,17 @@ final class Examples {
     private final List<String> members = new ArrayList<>();
     private final List<Program> programs = new ArrayList<>();
     private final String page;
+    private final String settings;
 
-    /** A class with a main method, and what the page says that it prints. */
-    record Program(String name, String prints) {}
+    /** A class with a main method, its {@code reknit.properties}, and what the page says that it prints. */
+    record Program(String name, String settings, String prints) {}
 
     Examples(Source source) {
         this.page = source.path();
+        this.settings = SETTINGS.matcher(source.text())
+                .results()
+                .map(each -> each.group(1))
+                .collect(Collectors.joining());
         Matcher block = BLOCK.matcher(source.text() + "\n");
         while (block.find()) {
             add(block.group(1), block.group(2));
@@ -58,7 +65,7 @@ final class Examples {
         }
         Matcher program = PROGRAM.matcher(code);
         if (prints != null && program.find()) {
-            programs.add(new Program(packageName() + "." + program.group(1), prints));
+            programs.add(new Program(packageName() + "." + program.group(1), settings, prints));
         }
     }
 

@@ -65,7 +65,7 @@ class ExamplesTest {
         SoftAssertions all = new SoftAssertions();
         for (Program each : programs) {
             Path errors = folder.resolve(each.name() + ".errors");
-            String printed = run(woven, each.name(), errors);
+            String printed = run(woven, each, errors);
             all.assertThat(printed)
                     .as(each.name() + "\n" + Files.readString(errors))
                     .isEqualTo(each.prints());
@@ -149,14 +149,18 @@ class ExamplesTest {
         return woven;
     }
 
-    private String run(Path woven, String name, Path errors) throws IOException, InterruptedException {
+    private String run(Path woven, Program program, Path errors) throws IOException, InterruptedException {
+        String name = program.name();
+        Path directory = Files.createDirectories(folder.resolve("runs").resolve(name));
+        if (!program.settings().isEmpty()) {
+            Files.writeString(directory.resolve("reknit.properties"), program.settings());
+        }
         Path output = folder.resolve(name);
         Process process = ChildJvm.java()
                 .options("-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8")
                 .classPath(woven + System.getProperty("path.separator") + System.getProperty("java.class.path"))
                 .main(name, List.of())
-                .directory(Files.createDirectories(folder.resolve("runs").resolve(name))
-                        .toFile())
+                .directory(directory.toFile())
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();

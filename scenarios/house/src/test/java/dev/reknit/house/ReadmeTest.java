@@ -19,11 +19,10 @@ class ReadmeTest {
                 .results()
                 .map(each -> each.group(1))
                 .toList();
-        assertThat(examples).hasSize(4);
+        assertThat(examples).hasSize(3);
         assertThat(examples.get(1).replace("0.1.0-SNAPSHOT", "@project.version@"))
                 .isEqualTo(read(PROJECT + "pom.xml"));
         assertThat(examples.get(2)).isEqualTo(read(PROJECT + "src/main/java/Visits.java"));
-        assertThat(examples.get(3)).isEqualTo(read(PROJECT + "src/main/java/Quotes.java"));
     }
 
     @Test

@@ -113,7 +113,7 @@ class ReferenceTest {
                 .isSubsetOf(Page.of("events.md").names());
         assertThat(Page.of("production.md").names())
                 .isNotEmpty()
-                .isSubsetOf(Page.of("metrics.md").names());
+                .isSubsetOf(Page.of("reference/metrics.md").names());
     }
 
     @ParameterizedTest

@@ -1,11 +1,8 @@
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
-import dev.reknit.Retry;
-import java.io.IOException;
 
 @Checkpointed // the next process recovers the object
 public class Visits {
-    private static int calls;
     private int count;
 
     @Journaled // durable when it returns
@@ -13,15 +10,7 @@ public class Visits {
         return ++count;
     }
 
-    @Retry(maxRetries = 2, delay = 100) // up to two more attempts
-    static String greeting() throws IOException {
-        if (++calls < 3) {
-            throw new IOException("connection refused");
-        }
-        return "Hello";
-    }
-
-    public static void main(String[] args) throws IOException {
-        System.out.println(greeting() + ", visit " + new Visits().next());
+    public static void main(String[] args) {
+        System.out.println("visit " + new Visits().next());
     }
 }

@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs each client against servers that count executions, and compares the attempts with the table in {@code
- * docs/http-client.md} and {@code docs/policies/undeclared.md}. Closing a server checks that no connection has leaked.
+ * docs/reference/http-client.md} and {@code docs/policies/undeclared.md}. Closing a server checks that no connection
+ * has leaked.
  */
 @ReknitTest
 @Tag("integration")
@@ -263,7 +264,7 @@ class ClientMatrixTest {
 
     private static int documented(Cell cell) throws IOException {
         String attempts = cell.declared
-                ? entry("http-client.md", cell.post ? "a POST, or" : "a GET, or", cell)
+                ? entry("reference/http-client.md", cell.post ? "a POST, or" : "a GET, or", cell)
                 : entry("policies/undeclared.md", cell.library.title + " | 1 / 1 |", cell)
                         .split("/")[cell.post ? 1 : 0];
         return Integer.parseInt(attempts.strip());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The hedges of {@code docs/http-client.md} return while the first request still hangs, and leak no connection. */
+/** The hedges of {@code docs/reference/http-client.md} return while the first request still hangs, and leak no connection. */
 @ReknitTest
 @Tag("integration")
 class HedgeRecipeTest {

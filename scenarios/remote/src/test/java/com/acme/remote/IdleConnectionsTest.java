@@ -14,7 +14,7 @@ import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The clients of {@code docs/http-client.md} do not send a POST on a connection that the server has closed. */
+/** The clients of {@code docs/reference/http-client.md} do not send a POST on a connection that the server has closed. */
 @Tag("integration")
 class IdleConnectionsTest {
     @Test

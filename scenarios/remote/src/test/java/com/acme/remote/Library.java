@@ -58,7 +58,7 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.S3BaseClientBuilder;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** The HTTP clients, configured as {@code docs/http-client.md} says. */
+/** The HTTP clients, configured as {@code docs/reference/http-client.md} says. */
 @SuppressWarnings({"removal", "ImmutableEnumChecker"}) // RestTemplate is still common.
 enum Library {
     JDK("the JDK's `HttpClient`", true, Jdk::new),

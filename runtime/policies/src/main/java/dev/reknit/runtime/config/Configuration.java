@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration. Its sources, in descending priority: values {@linkplain #set set} by the application, system
  * properties, environment variables, values that a framework {@linkplain #supply supplies}, {@code reknit.properties}
  * in the working directory, and {@code reknit.properties} on the class path of the guarded class. The most specific key
- * wins, whatever its source; see {@code docs/configuration.md}.
+ * wins, whatever its source; see {@code docs/reference/configuration.md}.
  *
  * <p>Sources are read on first use. Changes take effect atomically. Each invalid setting is reported once, as an event.
  * Thread-safe.

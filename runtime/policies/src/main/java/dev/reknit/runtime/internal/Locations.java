@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses every path and URL that a user supplies: settings, annotation attributes, options and API arguments. The rules
- * are in {@code docs/configuration.md}. Methods read the file system but never change it, and throw {@link
+ * are in {@code docs/reference/configuration.md}. Methods read the file system but never change it, and throw {@link
  * LocationException} for a value that they reject.
  */
 public final class Locations {

@@ -17,14 +17,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The table in docs/metrics.md is what the code has. */
+/** The table in docs/reference/metrics.md is what the code has. */
 class MetricsDocumentTest {
     private final Metrics metrics = new Metrics(() -> {}, (listener, failure) -> {});
 
     @Test
     void table_hasEachMeterWithItsTagsAndTheirValues() throws IOException {
         Map<String, List<String>> table = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("..", "..", "docs", "metrics.md"))) {
+        for (String line : Files.readAllLines(Path.of("..", "..", "docs", "reference", "metrics.md"))) {
             if (line.startsWith("| `ft.")) {
                 String[] cells = line.split(" *\\| *", -1);
                 String tags = Arrays.stream(cells[4].split("; "))

@@ -86,7 +86,7 @@ public final class StoreSettings {
         return setting == null ? otherwise : setting.value().strip();
     }
 
-    /** Returns a local file or folder, read as {@code docs/configuration.md} specifies for paths. */
+    /** Returns a local file or folder, read as {@code docs/reference/configuration.md} specifies for paths. */
     public Path path(String word, String otherwise) {
         try {
             return settings.containsKey(word) ? Locations.path(text(word, "")) : Path.of(otherwise);

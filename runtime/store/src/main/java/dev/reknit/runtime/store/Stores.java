@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stores of an environment, by name. Unless a store was bound to the name, it is opened on first use from
- * {@code reknit.store.<name>.…} ({@code docs/configuration.md}). Later configuration changes do not affect it. The
- * application's stores stay open until shutdown. Thread-safe.
+ * {@code reknit.store.<name>.…} ({@code docs/reference/configuration.md}). Later configuration changes do not affect
+ * it. The application's stores stay open until shutdown. Thread-safe.
  */
 public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** The name of the store that is used where none is named. */
