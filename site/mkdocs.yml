@@ -28,7 +28,8 @@ extra:
 plugins:
   - search:
       separator: '[\s\-,:;!?=\[\]()"`/@.]+'
-      pipeline: [stemmer, stopWordFilter, trimmer]
+      # No stemmer: queries match by prefix, and would miss a stem that is shorter than the word.
+      pipeline: [stopWordFilter, trimmer]
   - offline
 
 markdown_extensions:
