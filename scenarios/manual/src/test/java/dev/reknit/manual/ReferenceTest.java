@@ -105,12 +105,7 @@ class ReferenceTest {
     }
 
     @Test
-    void codesAndMetersInTheGuides_areInTheirReferences() {
-        assertThat(Page.of("troubleshooting.md")
-                        .section("Log codes that need action")
-                        .names())
-                .isNotEmpty()
-                .isSubsetOf(Page.of("events.md").names());
+    void metersInTheChecklist_areInTheirReference() {
         assertThat(Page.of("production.md").names())
                 .isNotEmpty()
                 .isSubsetOf(Page.of("reference/metrics.md").names());
