@@ -48,7 +48,7 @@ final class LossGuard {
         }
         Map<String, StoreFiles.Part> parts = new TreeMap<>();
         local.forEach(each -> parts.put(each.name(), each));
-        if (pin.erasures() == 0) {
+        if (!upload.followsErasure()) {
             lostSegments(local.get(0).name())
                     .forEach(each -> parts.put(each, upload.substitute(each, "the file is missing")));
         }

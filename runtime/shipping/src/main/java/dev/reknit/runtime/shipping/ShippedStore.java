@@ -71,7 +71,7 @@ final class ShippedStore extends ForwardingStore {
 
     @Override
     public void erase(RecordEraser eraser) {
-        shipping.check();
+        shipping.beforeErasure();
         store.erase(eraser);
         shipping.afterErasure();
     }

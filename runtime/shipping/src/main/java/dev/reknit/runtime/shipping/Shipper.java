@@ -126,6 +126,9 @@ final class Shipper {
         if (upload == null) {
             upload = new Upload(site, folder, ObjectName.STORE, own.token(), tenure.history(), listener);
             guard = new LossGuard(folder, upload, keys);
+            if (tenure.hasUnshippedErasure()) {
+                upload.erased();
+            }
         }
         Set<String> lostObjects = lost.getAndSet(Set.of());
         upload.replace(lostObjects);
@@ -139,6 +142,7 @@ final class Shipper {
         last = isUnchanged ? before : send(own, upload, before, pin, millis);
         position = pin.position();
         tenure.shipped(position, millis);
+        tenure.shippedErasures(pin.erasures());
     }
 
     private Shipped send(Term own, Upload to, @Nullable Shipped before, Pin pin, long millis) throws IOException {

@@ -330,6 +330,19 @@ final class Shipping implements ShippingListener {
         return !hangs && await(log.round(), COURTESY_NANOS);
     }
 
+    /** Throws if the store has failed, or cannot record that the site must erase too. */
+    void beforeErasure() {
+        check();
+        try {
+            IoThread.call(() -> {
+                tenure.beginErasure();
+                return true;
+            });
+        } catch (IOException e) {
+            throw StoreException.on("Cannot erase records of the journal in " + store, e);
+        }
+    }
+
     /**
      * Ships right after an erasure, before the next erasure can invalidate the pin again. Does not wait for a site that
      * is known to be unavailable.

@@ -49,6 +49,9 @@ final class Tenure {
     private long shippedPosition;
     private long shippedMillis;
 
+    /** The number of erasures that have begun since the store was opened. */
+    private long erasures;
+
     /** The last position that the store shares with the history that it replaces at the site; -1 if it replaces none. */
     private long cut = -1;
 
@@ -296,6 +299,25 @@ final class Tenure {
     synchronized void shipped(long position, long millis) {
         shippedPosition = position;
         shippedMillis = millis;
+    }
+
+    /** Durably records that an erasure begins, so that it reaches the site even if the process ends first. */
+    synchronized void beginErasure() throws IOException {
+        if (!ticket.hasUnshippedErasure()) {
+            note(known -> known.withUnshippedErasure(true));
+        }
+        erasures++;
+    }
+
+    boolean hasUnshippedErasure() {
+        return ticket().hasUnshippedErasure();
+    }
+
+    /** Records that the site has a state after the given number of erasures, counted since the store was opened. */
+    synchronized void shippedErasures(long count) throws IOException {
+        if (ticket.hasUnshippedErasure() && count == erasures) {
+            note(known -> known.withUnshippedErasure(false));
+        }
     }
 
     /** Sends a heartbeat if the given term is still valid, and returns whether it is valid. */

@@ -23,9 +23,17 @@ import org.jspecify.annotations.Nullable;
  *     of it
  * @param ending why the store has stopped permanently; empty if it has not
  * @param history the id of the history that the store had during its last term
+ * @param hasUnshippedErasure whether the site may still have records that the store has erased
  */
-record Ticket(long token, String site, List<Long> claims, long resumedAt, String ending, long history) {
-    static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "", 0);
+record Ticket(
+        long token,
+        String site,
+        List<Long> claims,
+        long resumedAt,
+        String ending,
+        long history,
+        boolean hasUnshippedErasure) {
+    static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "", 0, false);
     static final String FILE = StoreLayout.TICKET;
 
     private static final int MAX_CLAIMS = 16;
@@ -39,20 +47,25 @@ record Ticket(long token, String site, List<Long> claims, long resumedAt, String
                 .distinct()
                 .limit(MAX_CLAIMS)
                 .toList();
-        return new Ticket(token, site, last, resumedAt, ending, history);
+        return new Ticket(token, site, last, resumedAt, ending, history, hasUnshippedErasure);
     }
 
     Ticket holding(Terms.Term term, Site at, History shipped) {
-        return new Ticket(term.token(), at.toString(), claims, Long.MAX_VALUE, ending, shipped.id())
+        return new Ticket(
+                        term.token(), at.toString(), claims, Long.MAX_VALUE, ending, shipped.id(), hasUnshippedErasure)
                 .claiming(term.claim());
     }
 
     Ticket resumed(long position) {
-        return new Ticket(token, site, claims, Math.min(resumedAt, position), ending, history);
+        return new Ticket(token, site, claims, Math.min(resumedAt, position), ending, history, hasUnshippedErasure);
     }
 
     Ticket ended(String why) {
-        return new Ticket(token, site, claims, resumedAt, why, history);
+        return new Ticket(token, site, claims, resumedAt, why, history, hasUnshippedErasure);
+    }
+
+    Ticket withUnshippedErasure(boolean has) {
+        return new Ticket(token, site, claims, resumedAt, ending, history, has);
     }
 
     static Ticket in(Folder folder) throws IOException {
@@ -71,7 +84,8 @@ record Ticket(long token, String site, List<Long> claims, long resumedAt, String
                 claims,
                 in.readLong(),
                 in.readUTF(),
-                in.available() > 0 ? in.readLong() : 0);
+                in.available() > 0 ? in.readLong() : 0,
+                in.available() > 0 && in.readBoolean());
     }
 
     Ticket saveIn(Folder folder) throws IOException {
@@ -85,6 +99,7 @@ record Ticket(long token, String site, List<Long> claims, long resumedAt, String
             out.writeLong(resumedAt);
             out.writeUTF(ending);
             out.writeLong(history);
+            out.writeBoolean(hasUnshippedErasure);
         }));
         return this;
     }

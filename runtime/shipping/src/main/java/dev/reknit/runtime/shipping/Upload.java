@@ -125,6 +125,11 @@ final class Upload {
         followsErasure = true;
     }
 
+    /** Returns whether the next index is the first after an erasure. */
+    boolean followsErasure() {
+        return followsErasure;
+    }
+
     /** Returns the names of the files that the site has of this history. */
     Set<String> names() {
         return isOfOtherHistory ? Set.of() : sent.keySet();
