@@ -7,6 +7,7 @@ import static dev.reknit.cli.Shops.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.ShippedShops;
 import dev.reknit.cli.ShippedShops.Moment;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -346,6 +348,77 @@ class AfterRestoreTest {
         Moment moment = sellTwice(4);
         backUp();
         assertRestores(moment, service.backups);
+    }
+
+    @Test
+    void skewedClockThatIsAhead_doesNotHideTheCallsOfARestoredStore() throws IOException {
+        replaceAt(sellTwice(2));
+        skewClockOfRestore(service.folder, Duration.ofDays(1));
+        service.with("backup.every", "0s");
+        Moment moment = sellTwice(3);
+
+        assertRestores(moment, service.site);
+        replaceAt(moment);
+
+        assertThat(service.load()).isEqualTo(moment.sales());
+    }
+
+    @Test
+    void skewedClockThatIsAhead_doesNotLetARestoreDiscardCalls() throws IOException {
+        replaceAt(sellTwice(2));
+        skewClockOfRestore(service.folder, Duration.ofDays(1));
+        service.with("backup.every", "0s").serve(Shops::compact);
+        service.serve(Shops::compact);
+        Moment moment = sellTwice(3);
+
+        assertThat(service.reknit(
+                        3, "restore", service.backups, "--to", service.folder, "--replace", "--at", moment.time()))
+                .contains("Back it up first");
+
+        service.assertStartsAndShips();
+    }
+
+    @Test
+    void takeoverOfAnEarlierGeneration_continuesTheSite_andKeepsTheLaterCallsThere() throws IOException {
+        sellTwice(2);
+        Map<String, Integer> earlier = service.mark().sales();
+        String generation = newestGeneration();
+        Moment abandoned = sellTwice(3);
+        service.folder = service.newFolder();
+
+        service.reknit(0, "takeover", service.site, "--to", service.folder, "--generation", generation);
+
+        service.expect(earlier);
+        service.assertStartsAndShips();
+        assertRestores(sellTwice(4), service.site);
+        assertRestores(abandoned, service.site);
+    }
+
+    private String newestGeneration() throws IOException {
+        JsonNode all = PackedStore.json(service.attempt("generations", service.site, "--json"))
+                .get(0)
+                .get("generations");
+        return all.properties().stream()
+                .max(Comparator.comparingLong(
+                        each -> each.getValue().get("position").asLong()))
+                .orElseThrow()
+                .getKey();
+    }
+
+    @Test
+    void storeThatIsRestoredWithItsParentFolder_continuesAtTheSite() throws IOException {
+        Path parent = Files.createDirectory(service.newFolder());
+        Path repository = service.newFolder();
+        service.with("backup.every", "0s").folder = Files.move(service.folder, parent.resolve("shops"));
+        service.reknit(0, "backup", parent, "--to", repository);
+        Map<String, Integer> backedUp = service.mark().sales();
+        sellTwice(2);
+
+        service.reknit(0, "restore", repository, "--to", parent, "--replace");
+
+        service.expect(backedUp);
+        service.assertStartsAndShips();
+        assertThat(service.notices).singleElement().asString().contains("SHIPPING_HISTORY_ABANDONED");
     }
 
     @Test

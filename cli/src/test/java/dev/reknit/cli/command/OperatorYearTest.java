@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -191,12 +190,7 @@ class OperatorYearTest {
         boolean isPruned = service.listBackups().size() < backedUp.size();
         assertThat(said.code()).as("%s", said).isIn(isErasedSince || isPruned ? List.of(0, 1, 3) : List.of(0));
         if (said.code() != 3) {
-            Map<String, Integer> found = service.load();
-            Map<String, Integer> expected = new TreeMap<>(moment.sales());
-            expected.keySet()
-                    .removeIf(each -> !found.containsKey(each)
-                            && erased.getOrDefault(each, Instant.MIN).isAfter(moment.time()));
-            service.expect(said.code() == 0 ? expected : found);
+            service.expect(said.code() == 0 ? moment.sales() : service.load());
         }
     }
 

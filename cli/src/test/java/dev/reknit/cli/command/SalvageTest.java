@@ -70,6 +70,27 @@ class SalvageTest {
     }
 
     @Test
+    void manyLostObjects_areListedUpToALimit() throws IOException {
+        ConfiguredStore.in(folder)
+                .run(() -> IntStream.range(0, 150).forEach(each -> Checkpoints.checkpoint(new Shop(town(each)))));
+        for (Path each : files(folder, ".snapshot")) {
+            Files.delete(each);
+        }
+
+        assertThat(run(1, "verify", folder).lines().filter(each -> each.startsWith("LOST")))
+                .hasSize(101)
+                .last()
+                .asString()
+                .contains("50 more");
+        assertThat(run(1, "verify", folder, "--json")).contains(town(0), town(149));
+        assertThat(run(1, "repair", folder, "--yes").lines().filter(each -> each.contains(" lost, and start")))
+                .hasSize(101)
+                .last()
+                .asString()
+                .contains("50 more");
+    }
+
+    @Test
     void damagedPackThatTheJournalStillCovers_losesNothing() throws IOException {
         ConfiguredStore.in(folder).run(() -> {
             shops.sellInAll(30);

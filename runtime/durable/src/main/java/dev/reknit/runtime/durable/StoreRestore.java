@@ -231,11 +231,12 @@ public final class StoreRestore {
             JournalCopy own = former == null ? null : copies.inFolder(former);
             List<JournalCopy> atSite = copies.atSite(shipped);
             List<JournalCopy> others = former == null || own == null ? atSite : copies.join(former, own, atSite);
-            try (Archive archive = new ArchiveSearch(backups, source, moment, keys).until(others, declaredHistory)) {
+            ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
+            try (Archive archive = search.until(others, declaredHistory)) {
                 Backup only = archive.onlyBackup();
                 Timeline timeline = only == null ? archive.timeline(null, null) : null;
                 noteReach(archive, timeline);
-                if (reached != null && former != null) {
+                if (reached != null && former != null && (own == null || search.hasBegun(own))) {
                     refuseToDiscard(former, own, archive);
                 }
                 return timeline == null
@@ -265,12 +266,8 @@ public final class StoreRestore {
 
     /** Refuses to replace a store that may have calls before the moment, which the restore could not reach. */
     private void refuseToDiscard(Folder former, @Nullable JournalCopy own, Archive archive) {
-        boolean isLater = own != null
-                && own.info().history().began().isAfter(archive.moment().time());
         boolean isDamaged = own != null && !own.asOf().equals(Instant.MAX);
-        if (!isLater
-                && (isDamaged
-                        || StoreView.of(former, null).durable() > archive.view().durable())) {
+        if (isDamaged || StoreView.of(former, null).durable() > archive.view().durable()) {
             throw new StoreException(
                     "The backups reach only " + reached + ", and the store in " + former
                             + " has later records that cannot be joined to them, and would be lost. "
@@ -290,8 +287,10 @@ public final class StoreRestore {
     private long all(Archive archive, Timeline timeline, Folder target, boolean isStaged) throws IOException {
         requireComplete(archive, timeline);
         Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline));
-        History history = archive.history()
+        isExact = !archive.lacksErasedRecords(timeline, null);
+        History branched = archive.history()
                 .branch(History.Cause.RESTORE, timeline.last(), asOf(archive.moment()), knownHistories(target));
+        History history = isExact ? branched : branched.lackingErased();
         String copyId = continuedCopyId();
         if (!isStaged || !archive.isJoined()) {
             finish(write(archive, timeline, files, target), history, copyId);
@@ -370,11 +369,6 @@ public final class StoreRestore {
         if (timeline.erasures().values().stream().anyMatch(each -> each > from && each <= timeline.last())) {
             ErasedObjects.eraseAgain(folder, keys);
         }
-        // The restore is not exact if a later deletion has erased records that lead up to the restored moment.
-        isExact = timeline.erasures().entrySet().stream()
-                .noneMatch(each -> each.getValue() > from
-                        && (each.getKey() == 0
-                                || (each.getKey() <= timeline.last() && each.getValue() > timeline.last())));
     }
 
     /** Returns the snapshot files that did not belong to the store at the restored point in time. */
@@ -480,6 +474,7 @@ public final class StoreRestore {
                 List<Recipe> recipes =
                         isNew || alone ? List.of(timeline.of(identity)) : timeline.withPartners(identity);
                 recipes.forEach(each -> check(each, moment));
+                isExact = !archive.lacksErasedRecords(timeline, recipes);
                 writer.write(
                         timeline.load(recipes),
                         StoreFiles.settings(isNew ? archive.state().files() : folder, keys),

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,25 @@ public record Archive(
     /** Returns whether the files have everything up to the moment, given their {@link #timeline}. */
     public boolean reachesMoment(Timeline timeline) {
         return asOf.equals(Instant.MAX) || timeline.last() < Math.min(limit, view.durable());
+    }
+
+    /**
+     * Returns whether an erasure after the moment may have removed records that lead up to it. The journal records such
+     * an erasure, unless a restore has cut that record off; then the history of the restored store does.
+     *
+     * @param only the objects that are restored; null for all
+     */
+    public boolean lacksErasedRecords(Timeline timeline, @Nullable List<ObjectHistory.Recipe> only) {
+        LongPredicate isRestored = number -> only == null
+                || only.stream().anyMatch(each -> each.object().numbers().contains(number));
+        long last = timeline.last();
+        long inherited = moment.isTime() ? limit : last;
+        return timeline.erasures().entrySet().stream()
+                        .filter(each -> each.getValue() > from() && isRestored.test(each.getKey()))
+                        .anyMatch(each -> each.getKey() == 0 || (each.getKey() <= last && each.getValue() > last))
+                || (last > from()
+                        && history.branches().stream()
+                                .anyMatch(each -> each.lacksErased() && each.position() >= inherited));
     }
 
     /** Returns whether some of the files come from another copy than a backup. */

@@ -5,6 +5,8 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.BackupRepository.Details;
 import dev.reknit.runtime.backup.BackupRepository.StoreState;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
@@ -22,8 +24,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +47,9 @@ public final class ArchiveSearch {
     private final Moment moment;
     private final @Nullable KeyProvider keys;
     private final List<Details> all;
+
+    /** By history id, a time at which the history was in use. It corrects the clock of a restore that was ahead. */
+    private final Map<Long, Instant> inUse = new HashMap<>();
 
     /**
      * A copy with which the files may end: either a backup or another copy.
@@ -62,6 +70,8 @@ public final class ArchiveSearch {
         this.moment = moment;
         this.keys = keys;
         this.all = Archive.detailsOf(backups, source);
+        all.forEach(each ->
+                inUse.putIfAbsent(each.info().history().id(), each.backup().begun()));
     }
 
     /**
@@ -75,6 +85,7 @@ public final class ArchiveSearch {
         if (all.isEmpty()) {
             throw Archive.nowhere(backups, source, moment, "there is no backup of it");
         }
+        others.forEach(this::noteFirstCalls);
         List<CopyInfo> infos = others.stream().map(JournalCopy::info).toList();
         List<End> ends = ends(declared == null ? requireUnique(select(infos)) : named(declared, infos), others);
         List<End> reaching = ends.stream().filter(this::reaches).toList();
@@ -92,6 +103,38 @@ public final class ArchiveSearch {
                     backups, source, moment, "the journal between the preceding backup and that moment is incomplete");
         }
         return found;
+    }
+
+    /** Dates the branches of a copy by its journal, if one of them seems to have begun after the moment. */
+    private void noteFirstCalls(JournalCopy copy) {
+        if (!moment.isTime() || hasBegun(copy)) {
+            return;
+        }
+        NavigableMap<Long, Long> ids = new TreeMap<>();
+        copy.info().history().branches().forEach(each -> ids.put(each.position(), each.id()));
+        try {
+            StoreView view = StoreView.of(copy.files(), keys);
+            view.read(Math.max(view.first(), ids.firstKey() + 1), JournalRecord.reader(record -> {
+                Map.Entry<Long, Long> branch = ids.lowerEntry(record.position());
+                if (branch != null && record.millis() != 0) {
+                    inUse.merge(
+                            branch.getValue(),
+                            Instant.ofEpochMilli(record.millis()),
+                            BinaryOperator.minBy(Comparator.naturalOrder()));
+                }
+            }));
+        } catch (StoreException damaged) {
+            // The restore reports the damage if it needs this copy.
+        }
+    }
+
+    /** Returns whether the history of a copy that was passed to {@link #until} had begun at the moment. */
+    public boolean hasBegun(JournalCopy copy) {
+        return !began(copy.info().history()).isAfter(moment.time());
+    }
+
+    private Instant began(History history) {
+        return Collections.min(List.of(history.began(), inUse.getOrDefault(history.id(), Instant.MAX)));
     }
 
     private static String name(History history) {
@@ -145,19 +188,13 @@ public final class ArchiveSearch {
                                     .toList(),
                             History::began));
         }
-        // A backup shows that its history had begun, even if the clock of the restore was ahead.
-        Map<Long, Instant> firstBackups = new HashMap<>();
-        all.forEach(each -> firstBackups.putIfAbsent(
-                each.info().history().id(), each.backup().begun()));
-        Function<History, Instant> began =
-                each -> Collections.min(List.of(each.began(), firstBackups.getOrDefault(each.id(), Instant.MAX)));
         List<History> begun = copies.stream()
                 .map(CopyInfo::history)
                 .distinct()
                 .flatMap(history -> history.lineage().stream())
-                .filter(each -> !began.apply(each).isAfter(moment.time()))
+                .filter(each -> !began(each).isAfter(moment.time()))
                 .toList();
-        return latest(begun, began);
+        return latest(begun, this::began);
     }
 
     /** Returns the history that no other has replaced. Clocks decide only if there are several. */
@@ -214,7 +251,7 @@ public final class ArchiveSearch {
             ends.add(whole);
         } else if (info.leadsTo(selected)) {
             // An ancestor says nothing about the calls after the selected history began.
-            Instant asOf = Collections.min(List.of(whole.asOf, selected.began()));
+            Instant asOf = Collections.min(List.of(whole.asOf, began(selected)));
             ends.add(new End(whole.history, whole.limit, asOf, whole.backup, whole.copy));
         }
     }
@@ -278,7 +315,9 @@ public final class ArchiveSearch {
      * neither the backups nor the store, or if a restore has abandoned the calls up to the moment.
      */
     public @Nullable Archive before(Store store, @Nullable String declared) throws IOException {
-        History own = History.of(Objects.requireNonNull(store.files()));
+        Folder files = Objects.requireNonNull(store.files());
+        History own = History.of(files);
+        noteFirstCalls(new JournalCopy(files, new CopyInfo(own, store.durable(), null, true), Instant.MAX));
         boolean isAbandoned = declared == null ? isAbandonedBy(own, store.durable()) : !declared.equals(name(own));
         Archive found = isAbandoned ? null : leadingTo(store, own);
         return found == null ? null : found.reaching(Long.MAX_VALUE, Instant.MAX);
@@ -292,7 +331,7 @@ public final class ArchiveSearch {
         History selected = select(List.of(new CopyInfo(own, position, null, true)));
         History.Branch branch = own.leaving(selected);
         if (branch == null) {
-            return selected.id() != own.id() && own.began().isAfter(moment.time());
+            return selected.id() != own.id() && began(own).isAfter(moment.time());
         }
         return !branch.asOf().isAfter(moment.time())
                 && all.stream()

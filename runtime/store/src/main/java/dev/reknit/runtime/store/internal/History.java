@@ -57,10 +57,18 @@ public record History(List<Branch> branches) {
      * @param asOf it has all calls that were acknowledged before this time; the epoch if that is unknown
      * @param began the time at which it became the store's history, by the clock of one host; only for selecting the
      *     history of a moment
+     * @param lacksErased whether a later erasure in the parent has removed records up to the position
      * @param replaced the ids of the histories that it replaces, besides its ancestors and those that they replace
      */
     public record Branch(
-            long id, long parent, long position, Instant asOf, Instant began, Cause cause, List<Long> replaced) {}
+            long id,
+            long parent,
+            long position,
+            Instant asOf,
+            Instant began,
+            Cause cause,
+            boolean lacksErased,
+            List<Long> replaced) {}
 
     public long id() {
         return branches.isEmpty() ? 0 : last().id;
@@ -100,7 +108,8 @@ public record History(List<Branch> branches) {
         ids.removeAll(new History(kept).predecessors());
         ids.remove(parent);
         long id = new SplittableRandom().nextLong() | 1;
-        kept.add(new Branch(id, parent, position, asOf, afterBeginning(), cause, tail(List.copyOf(ids), MAX_REPLACED)));
+        kept.add(new Branch(
+                id, parent, position, asOf, afterBeginning(), cause, false, tail(List.copyOf(ids), MAX_REPLACED)));
         return new History(tail(kept, MAX_BRANCHES));
     }
 
@@ -120,10 +129,19 @@ public record History(List<Branch> branches) {
 
     /** Returns this history with the present as its beginning. It must have a branch. */
     public History beginningNow() {
+        return withLast(afterBeginning(), last().lacksErased);
+    }
+
+    /** Returns this history with a last branch that {@linkplain Branch#lacksErased lacks erased records}. */
+    public History lackingErased() {
+        return withLast(last().began, true);
+    }
+
+    private History withLast(Instant began, boolean lacksErased) {
         Branch last = last();
         List<Branch> all = new ArrayList<>(branches.subList(0, branches.size() - 1));
         all.add(new Branch(
-                last.id, last.parent, last.position, last.asOf, afterBeginning(), last.cause, last.replaced));
+                last.id, last.parent, last.position, last.asOf, began, last.cause, lacksErased, last.replaced));
         return new History(List.copyOf(all));
     }
 
@@ -232,6 +250,7 @@ public record History(List<Branch> branches) {
             out.writeLong(each.asOf.toEpochMilli());
             out.writeLong(each.began.toEpochMilli());
             out.writeByte(each.cause.ordinal());
+            out.writeBoolean(each.lacksErased);
             out.writeInt(each.replaced.size());
             for (long id : each.replaced) {
                 out.writeLong(id);
@@ -249,6 +268,7 @@ public record History(List<Branch> branches) {
                     Instant.ofEpochMilli(in.readLong()),
                     Instant.ofEpochMilli(in.readLong()),
                     Cause.values()[in.readByte()],
+                    in.readBoolean(),
                     readIds(in)));
         }
         return new History(List.copyOf(branches));

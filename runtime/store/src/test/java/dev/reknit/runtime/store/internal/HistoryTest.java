@@ -97,7 +97,7 @@ class HistoryTest {
     @Test
     void file_hasTheDocumentedFormat(@TempDir Path path) throws IOException {
         History history = new History(List.of(new History.Branch(
-                0x11, 0, 5, Instant.ofEpochMilli(6), Instant.ofEpochMilli(7), TAKEOVER, List.of(0x21L))));
+                0x11, 0, 5, Instant.ofEpochMilli(6), Instant.ofEpochMilli(7), TAKEOVER, false, List.of(0x21L))));
         try (Folder folder = DiskFolder.open(path)) {
             history.saveIn(folder);
 
@@ -105,6 +105,7 @@ class HistoryTest {
         }
         assertThat(HexFormat.of().formatHex(Files.readAllBytes(path.resolve("journal-history"))))
                 .matches("01" + "00000001" + "0000000000000011" + "0000000000000000" + "0000000000000005"
-                        + "0000000000000006" + "0000000000000007" + "01" + "00000001" + "0000000000000021" + ".{8}");
+                        + "0000000000000006" + "0000000000000007" + "01" + "00" + "00000001" + "0000000000000021"
+                        + ".{8}");
     }
 }
