@@ -30,6 +30,9 @@ plugins:
       separator: '[\s\-,:;!?=\[\]()"`/@.]+'
       # No stemmer: queries match by prefix, and would miss a stem that is shorter than the word.
       pipeline: [stopWordFilter, trimmer]
+      # By default, one word in a heading outranks a section that has all the words.
+      fields:
+        title: {boost: 4}
   - offline
 
 markdown_extensions:
