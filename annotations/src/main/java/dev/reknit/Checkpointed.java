@@ -53,9 +53,8 @@ import java.time.temporal.ChronoUnit;
  * }
  * }</pre>
  *
- * <p>Final fields keep the references that the constructor assigned, and their targets are filled in place. One that
- * is initialized from a clock or a random source gets its saved value back. Only one live object may have a given name
- * and key. {@code docs/durability.md} states the guarantees.
+ * <p>Set {@link #recoverFinals()} in a new class, so that its final fields get their saved values, too. Only one live
+ * object may have a given name and key. {@code docs/reference/durability.md} states the guarantees.
  */
 @Documented
 @Inherited
@@ -105,6 +104,23 @@ public @interface Checkpointed {
 
     /** On a class: when an object gets its saved state. */
     Recover recover() default Recover.AUTO;
+
+    /**
+     * On a class: whether each final field gets its saved value at recovery, unless the field is {@link Ephemeral}.
+     *
+     * <pre>{@code
+     * @Checkpointed(recoverFinals = true)
+     * class Invoice {
+     *     private final long number = NUMBERS.incrementAndGet();      // the saved number
+     *     @Ephemeral private final int fee = Settings.fee();          // today's fee
+     * }
+     * }</pre>
+     *
+     * <p>By default, a final field keeps the value that the constructor has assigned, unless that value comes from a
+     * clock or a random source. Either way, a collection or another mutable object in a final field is filled with its
+     * saved contents. The attribute also applies to the final fields of such an object.
+     */
+    boolean recoverFinals() default false;
 
     /** On a class: how {@link Journaled} calls are logged. */
     JournalMode journal() default JournalMode.AUTO;

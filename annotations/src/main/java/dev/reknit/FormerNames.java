@@ -17,6 +17,9 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
+ * <p>A field that moves to a superclass or subclass needs no annotation. If several classes of the hierarchy have a field
+ * of that name, qualify the former name with the class, as in {@code "com.acme.Book.price"}.
+ *
  * <p>On a {@link Checkpointed} class, they are also former names of its objects in the store, which default to the
  * binary class name. An object continues from the state stored under such a name and the same {@link Key}. If the store
  * also has an unrelated state under the current name, recovery throws {@link StateRecoveryException}.

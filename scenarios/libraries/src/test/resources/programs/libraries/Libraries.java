@@ -37,7 +37,10 @@ public class Libraries extends Holdings {
     private final Clock clock;
     private final List<Stamped> stamped = new ArrayList<>();
     private final TreeSet<Integer> byRest;
+
+    @Ephemeral
     private transient long lastCall;
+
     private Object anything;
 
     Libraries(Clock clock, int divisor) {

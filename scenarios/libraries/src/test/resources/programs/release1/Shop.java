@@ -4,6 +4,8 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Multimap;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.state.Verification;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -120,7 +122,11 @@ public class Shop extends Base {
     }
 
     public static void main(String[] arguments) {
-        Shop shop = new Shop(1);
+        Shop shop;
+        // The releases construct different fees on purpose, which a verified recovery would reject.
+        try (Environment.Binding off = Verification.enable(Environment.current(), Verification.Level.OFF)) {
+            shop = new Shop(1);
+        }
         boolean creates = arguments[0].equals("create");
         if (creates) {
             shop.create();

@@ -2,6 +2,8 @@ package com.acme;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.state.Verification;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +84,11 @@ public class Shop extends Base {
     }
 
     public static void main(String[] arguments) {
-        Shop shop = new Shop(2);
+        Shop shop;
+        // The releases construct different fees on purpose, which a verified recovery would reject.
+        try (Environment.Binding off = Verification.enable(Environment.current(), Verification.Level.OFF)) {
+            shop = new Shop(2);
+        }
         if (arguments[0].equals("extend")) {
             shop.extend();
         }

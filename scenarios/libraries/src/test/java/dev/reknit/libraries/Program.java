@@ -34,12 +34,19 @@ final class Program {
     private final Path folder;
     private final Path classes;
     private final List<Problem> problems = new ArrayList<>();
-    private String classPath = System.getProperty("java.class.path");
+    private String classPath;
+    private boolean mayLogErrors;
 
     /** Compiles a folder of sources, and others that are not woven. Programs in the same folder share their store. */
     Program(Way way, Path folder, String sources, String... dependencies) throws IOException {
+        this(way, folder, System.getProperty("java.class.path"), sources, List.of(dependencies));
+    }
+
+    private Program(Way way, Path folder, String libraries, String sources, List<String> dependencies)
+            throws IOException {
         this.way = way;
         this.folder = folder;
+        this.classPath = libraries;
         for (String each : dependencies) {
             classPath += File.pathSeparator + compile(each);
         }
@@ -49,8 +56,52 @@ final class Program {
         }
     }
 
+    /**
+     * Compiles one release of a program. A source line that ends with a comment of numbers belongs only to the releases
+     * with those numbers.
+     */
+    static Program release(Way way, Path folder, String sources, int release) throws IOException {
+        Path selected = Files.createTempDirectory(folder, sources);
+        for (Path each : files(SOURCES.resolve(sources))) {
+            Files.write(
+                    selected.resolve(each.getFileName().toString()),
+                    Files.readAllLines(each).stream()
+                            .map(line ->
+                                    !line.matches(".* //( \\d)+") || line.matches(".* //[ \\d]* " + release + "[ \\d]*")
+                                            ? line
+                                            : "")
+                            .toList());
+        }
+        return new Program(way, folder, selected.toAbsolutePath().toString());
+    }
+
+    /** Compiles a program with older releases of the libraries, which replace those of the class path. */
+    static Program withOlderLibraries(Way way, Path folder, String sources, String... dependencies) throws IOException {
+        List<String> entries =
+                new ArrayList<>(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
+        for (Path each : files(Path.of("target/older-libraries"))) {
+            String versioned = ".*[/\\\\]" + each.getFileName().toString().replace(".jar", "-\\d[^/\\\\]*");
+            assertThat(entries.removeIf(entry -> entry.matches(versioned)))
+                    .as(versioned)
+                    .isTrue();
+            entries.add(each.toAbsolutePath().toString());
+        }
+        return new Program(way, folder, String.join(File.pathSeparator, entries), sources, List.of(dependencies));
+    }
+
+    /** Accepts errors in the log. */
+    Program loggingErrors() {
+        mayLogErrors = true;
+        return this;
+    }
+
+    /** Returns the log of the last run. */
+    String log() throws IOException {
+        return Files.readString(folder.resolve("err.txt"));
+    }
+
     private Path compile(String sources) throws IOException {
-        Path output = Files.createTempDirectory(folder, sources);
+        Path output = Files.createTempDirectory(folder, "classes");
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", classPath, "-d", output.toString()));
         files(SOURCES.resolve(sources)).forEach(file -> arguments.add(file.toString()));
@@ -119,7 +170,9 @@ final class Program {
         assertThat(process.exitValue())
                 .as(Files.readString(out) + Files.readString(err))
                 .isZero();
-        assertThat(Files.readString(err)).doesNotContain("SEVERE", "ERROR");
+        if (!mayLogErrors) {
+            assertThat(Files.readString(err)).doesNotContain("SEVERE", "ERROR");
+        }
         return Files.readAllLines(out);
     }
 }

@@ -100,13 +100,14 @@ final class NestChoice {
 
     /**
      * Returns whether a class is immutable, so that the runtime shares its instances. A class with subclasses does not
-     * qualify, because it must be tracked for the subclasses to be tracked.
+     * qualify, because it must be tracked for the subclasses to be tracked. Nor does a durable class, whose objects
+     * need their lock.
      */
     private boolean isValue(ClassModel type) {
         boolean extended = (type.access() & Opcodes.ACC_ABSTRACT) != 0
                 || isExtended.test(type.name())
                 || kin.members().values().stream()
                         .anyMatch(each -> type.name().equals(each.type().superName()));
-        return !extended && fields.hasValuesOnly(type);
+        return !extended && type.annotation("Ldev/reknit/Checkpointed;").isEmpty() && fields.hasValuesOnly(type);
     }
 }

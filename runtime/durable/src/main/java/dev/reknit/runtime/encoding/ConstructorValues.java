@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -249,17 +250,47 @@ public final class ConstructorValues {
         if (constructed != null) {
             return constructed;
         }
-        for (Field each : owner == null ? List.<Field>of() : Instances.fieldsOf(owner)) {
-            boolean matches = each.getName().equals(name.field)
-                    || EnumSerializer.formerNames(each).contains(name.field);
-            if (matches && INITIALIZERS.get(each.getDeclaringClass()).containsKey(each.getName())) {
-                List<Object> found = within(evaluate(each.getDeclaringClass(), each.getName()));
+        for (Field each : successors(name, owner, types)) {
+            Class<?> level = each.getDeclaringClass();
+            constructed = ofRoot.get(new Name(level.getName(), each.getName(), name.index));
+            if (constructed != null) {
+                return constructed;
+            }
+            if (INITIALIZERS.get(level).containsKey(each.getName())) {
+                List<Object> found = within(evaluate(level, each.getName()));
                 if (name.index >= 0 && name.index < found.size()) {
                     return found.get(name.index);
                 }
             }
         }
         return null;
+    }
+
+    /** Returns the fields that have a stored name: in its class, or else the only one that has moved from there. */
+    private static List<Field> successors(Name name, @Nullable Class<?> owner, StateTypes types) {
+        Predicate<Field> isNamed = each -> each.getName().equals(name.field)
+                || EnumSerializer.formerNames(each).contains(name.field);
+        List<Field> own = owner == null
+                ? List.of()
+                : Instances.fieldsOf(owner).stream().filter(isNamed).toList();
+        if (!own.isEmpty()) {
+            return own;
+        }
+        List<Field> all = types.wovenClasses().stream()
+                .flatMap(each -> Instances.fieldsOf(each).stream())
+                .toList();
+        List<Field> qualified = all.stream()
+                .filter(each -> EnumSerializer.formerNames(each).contains(name.owner + '.' + name.field))
+                .toList();
+        List<Field> moved = all.stream()
+                .filter(each -> owner != null && isRelated(owner, each.getDeclaringClass()))
+                .filter(isNamed)
+                .toList();
+        return qualified.isEmpty() && moved.size() == 1 ? moved : qualified;
+    }
+
+    private static boolean isRelated(Class<?> one, Class<?> other) {
+        return one.isAssignableFrom(other) || other.isAssignableFrom(one);
     }
 
     private static final class Named extends Serializer {
@@ -287,7 +318,8 @@ public final class ConstructorValues {
             if (value == null) {
                 throw new StateReadException(
                         "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field
-                                + ", which the constructor no longer sets. Restore the field, or annotate its replacement with @FormerNames.");
+                                + ", which the constructor no longer sets. Restore the field, or annotate its replacement with @FormerNames(\""
+                                + name.owner + '.' + name.field + "\").");
             }
             return value;
         }

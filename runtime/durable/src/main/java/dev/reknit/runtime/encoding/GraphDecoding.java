@@ -5,9 +5,9 @@ import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -85,10 +85,7 @@ public final class GraphDecoding {
     public List<String> unknownFields() {
         List<String> names = new ArrayList<>();
         for (StoredClass each : stored.classes()) {
-            FieldMapping mapping = ResolvedClass.of(each).mapping();
-            if (mapping != null) {
-                mapping.lost().forEach(field -> names.add(each.descriptor.name() + '.' + field));
-            }
+            ResolvedClass.of(each).unknownFields().forEach(field -> names.add(each.descriptor.name() + '.' + field));
         }
         return names;
     }
@@ -143,6 +140,18 @@ public final class GraphDecoding {
     public @Nullable Object made(long number) {
         int slot = slots.find(number);
         return slot < 0 || slots.objects[slot] instanceof UnknownObject ? null : slots.objects[slot];
+    }
+
+    /** Returns the number of each object that has been created, by identity. */
+    public Map<Object, Long> numbers() {
+        Map<Object, Long> numbers = new IdentityHashMap<>();
+        for (int i = 0; i < slots.count(); i++) {
+            Object made = slots.objects[i];
+            if (made != null) {
+                numbers.put(made, slots.number(i));
+            }
+        }
+        return numbers;
     }
 
     StoredGraph stored() {

@@ -252,7 +252,7 @@ public final class StateReader extends ByteInput {
         if (at < end
                 && bytes[at] == Tag.OBJECT
                 && graph.claim(slot, there)
-                && !graph.isReplaced(new ByteInput(bytes, at + 1, end).number())) {
+                && !graph.isReplaced(new ByteInput(bytes, at + 1, end).number(), there)) {
             at++;
             graph.refill(number(), there);
         } else {

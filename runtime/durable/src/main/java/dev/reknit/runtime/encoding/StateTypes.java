@@ -16,6 +16,7 @@ import dev.reknit.runtime.encoding.types.ConstantSerializer;
 import dev.reknit.runtime.encoding.types.DeclaredTypes;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.LibraryEntrySerializer;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.OwnerSerializer;
@@ -120,6 +121,15 @@ public final class StateTypes {
                         .anyMatch(each -> each.getName().equals(name));
     }
 
+    /** Returns the woven classes that are allowed so far, with their woven superclasses. */
+    List<Class<?>> wovenClasses() {
+        return byName.values().stream()
+                .flatMap(each -> FieldsSerializer.levels(each).stream())
+                .filter(Saveable.class::isAssignableFrom)
+                .distinct()
+                .toList();
+    }
+
     private void add(Class<?> type) {
         byName.put(type.getName(), type);
         if (type.isInterface() || type.isAnnotation()) {
@@ -144,7 +154,7 @@ public final class StateTypes {
         }
         Class<?> type = name.endsWith("[]") ? array(name) : named(name);
         if (type == null) {
-            return null;
+            return LibraryEntrySerializer.ofRemoved(name);
         }
         if (descriptor.kind() == Kind.NAMED) {
             return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type) : OwnerSerializer.of(type);

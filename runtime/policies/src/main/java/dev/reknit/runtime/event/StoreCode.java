@@ -97,7 +97,7 @@ public enum StoreCode implements Condition {
             WARN,
             "final fields keep constructor values instead of saved values",
             "object fields",
-            "remove final to recover the saved values, or mark the fields @Ephemeral"),
+            "set @Checkpointed(recoverFinals = true) to recover the saved values, or mark the fields @Ephemeral"),
     RECOVERY_CLASS_UNCLAIMED(
             WARN,
             "stored objects belong to no @Checkpointed class",

@@ -3,11 +3,13 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.state.DeepCopy.Form;
 import dev.reknit.runtime.state.DeepCopy.Member;
 import dev.reknit.runtime.state.DeepCopy.Node;
+import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.ListIterator;
@@ -19,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the difference between two {@linkplain DeepCopy deep copies} that is nearest to the root. It walks both copies
  * breadth-first, and assumes that a pair of nodes it has already visited is equal, so that cycles terminate. The
- * elements of unordered collections are paired by a shallow hash, and by a trial comparison where the hash is
- * ambiguous.
+ * elements of unordered collections are paired by their identity or their stored number, which takes linear time. Values
+ * have neither, so they are paired by a shallow hash, and by a trial comparison where the hash is ambiguous.
  *
  * <p>Two kinds of differences are expected, and ignored. The first is values that a constructor sets through final
- * fields, which recovery does not replace. The second is the caches of library objects, meaning transient fields that
+ * fields, if recovery does not replace them; recovery itself verifies those. The second is the caches of library objects, meaning transient fields that
  * are null in one copy, and all internals of objects that have the same hash and text. Application objects within those
  * caches are still compared.
  */
@@ -39,6 +41,9 @@ final class CopyComparison {
     /** The enclosing comparison, if this one is a trial pairing within it. */
     private final @Nullable CopyComparison outer;
 
+    /** Null unless one copy is live, and the other one decoded. */
+    private final @Nullable LostTransients transients;
+
     private final Deque<Place> open = new ArrayDeque<>();
     private final Set<List<Node>> met = new HashSet<>();
 
@@ -48,8 +53,16 @@ final class CopyComparison {
      */
     private final Map<Node, Node> partners = new HashMap<>();
 
-    /** A path, with descriptions of its two values. */
-    record Difference(String path, String actual, String expected) {}
+    /**
+     * A path, with descriptions of its two values.
+     *
+     * @param lost the transient field at the end of the path, if it is that field that differs
+     */
+    record Difference(
+            String path,
+            String actual,
+            String expected,
+            @Nullable Field lost) {}
 
     /**
      * A pair of nodes, and how it was reached.
@@ -97,11 +110,15 @@ final class CopyComparison {
             if (internal || (constructed && parent != null && !isMutable(actual))) {
                 return null;
             }
+            return new Difference(path(), one, one.equals(other) ? "another one" : other, null);
+        }
+
+        String path() {
             Deque<String> steps = new ArrayDeque<>();
             for (Place each = this; each != null; each = each.parent) {
                 steps.push(each.step);
             }
-            return new Difference(String.join("", steps), one, one.equals(other) ? "another one" : other);
+            return String.join("", steps);
         }
 
         @Nullable
@@ -110,16 +127,30 @@ final class CopyComparison {
         }
     }
 
-    private CopyComparison(boolean inPlace, @Nullable CopyComparison outer) {
+    private CopyComparison(boolean inPlace, @Nullable LostTransients transients, @Nullable CopyComparison outer) {
         this.inPlace = inPlace;
+        this.transients = transients;
         this.outer = outer;
     }
 
     /** Returns null if the copies are equal. */
     static @Nullable Difference of(DeepCopy actual, DeepCopy expected, boolean inPlace) {
+        return new CopyComparison(inPlace, null, null).run(actual, expected, false);
+    }
+
+    /**
+     * Returns null if a restart would lose nothing.
+     *
+     * @param keepsFinals whether final fields keep the values that the constructor assigns
+     */
+    static @Nullable Difference ofRestart(
+            DeepCopy live, DeepCopy decoded, LostTransients transients, boolean keepsFinals) {
+        return new CopyComparison(false, transients, null).run(live, decoded, keepsFinals);
+    }
+
+    private @Nullable Difference run(DeepCopy actual, DeepCopy expected, boolean keepsFinals) {
         String root = actual.root().getClass().getSimpleName();
-        return new CopyComparison(inPlace, null)
-                .run(new Place(null, root, actual.top(), expected.top(), !inPlace, false, false));
+        return run(new Place(null, root, actual.top(), expected.top(), keepsFinals, false, false));
     }
 
     private @Nullable Difference run(Place start) {
@@ -149,6 +180,10 @@ final class CopyComparison {
         Difference identity = compareIdentity(place);
         if (identity != null) {
             return identity;
+        }
+        Field lost = transients == null || place.internal ? null : transients.find(actual, expected);
+        if (lost != null) {
+            return new Difference(place.path() + '.' + lost.getName(), "set", "unset", lost);
         }
         if (place.internal && isArray(actual)) {
             return compare(place.ownElements());
@@ -209,7 +244,7 @@ final class CopyComparison {
     }
 
     private @Nullable Difference compareIdentity(Place place) {
-        if (!(place.actual.object instanceof Marked && place.expected.object instanceof Marked)) {
+        if (!hasIdentity(place.actual) || !hasIdentity(place.expected)) {
             return null;
         }
         if (inPlace) {
@@ -226,6 +261,11 @@ final class CopyComparison {
                 : place.differs("a separate object", "one that is also referred to elsewhere");
     }
 
+    /** Returns whether recovery has to preserve the sharing of an object. */
+    private static boolean hasIdentity(Node node) {
+        return node.object instanceof Marked || (node.isOwn && node.number != 0 && !(node.object instanceof Record));
+    }
+
     private static Place element(Place place, int index, Node expected) {
         Node actual = place.actual.elements.get(index);
         String step = place.actual.form == Form.MAP ? key(actual.fields.get(0).node()) : String.valueOf(index);
@@ -237,15 +277,17 @@ final class CopyComparison {
      * that the comparison yields the path to their difference.
      */
     private void pairElements(Place place) {
+        List<Integer> actuals = new ArrayList<>();
+        List<Node> expected = pairByIdentity(place, actuals);
         Map<Integer, List<Node>> candidates = new HashMap<>();
-        for (Node each : place.expected.elements) {
+        for (Node each : expected) {
             candidates
                     .computeIfAbsent(hash(place, each), any -> new LinkedList<>())
                     .add(each);
         }
         Set<Integer> ambiguous = new HashSet<>();
         List<Integer> unmatched = new ArrayList<>();
-        for (int i = 0; i < place.actual.elements.size(); i++) {
+        for (int i : actuals) {
             int hash = hash(place, place.actual.elements.get(i));
             List<Node> alike = candidates.getOrDefault(hash, List.of());
             if (alike.size() > 1) {
@@ -263,10 +305,51 @@ final class CopyComparison {
         }
     }
 
+    /**
+     * Pairs the elements or keys that are the same object, or have the same number.
+     *
+     * @param unpaired receives the indexes of the other actual elements
+     * @return the other expected elements
+     */
+    private List<Node> pairByIdentity(Place place, List<Integer> unpaired) {
+        Map<Object, Deque<Node>> known = inPlace ? new IdentityHashMap<>() : new HashMap<>();
+        List<Node> others = new ArrayList<>();
+        for (Node each : place.expected.elements) {
+            Object identity = identity(place, each);
+            if (identity == null) {
+                others.add(each);
+            } else {
+                known.computeIfAbsent(identity, any -> new ArrayDeque<>(1)).add(each);
+            }
+        }
+        for (int i = 0; i < place.actual.elements.size(); i++) {
+            Deque<Node> same = known.get(identity(place, place.actual.elements.get(i)));
+            if (same == null || same.isEmpty()) {
+                unpaired.add(i);
+            } else {
+                open.add(element(place, i, same.remove()));
+            }
+        }
+        known.values().forEach(others::addAll);
+        return others;
+    }
+
+    private @Nullable Object identity(Place collection, Node element) {
+        Node key = keyOf(collection, element);
+        if (inPlace) {
+            return key.form == Form.VALUE ? null : key.object;
+        }
+        return key.number == 0 ? null : key.number;
+    }
+
+    private static Node keyOf(Place collection, Node element) {
+        return collection.actual.form == Form.MAP ? element.fields.get(0).node() : element;
+    }
+
     private boolean takeMatch(Place place, int index, List<Node> candidates) {
         for (ListIterator<Node> all = candidates.listIterator(); all.hasNext(); ) {
             Place trial = element(place, index, all.next()).asGuess();
-            if (new CopyComparison(inPlace, this).run(trial) == null) {
+            if (new CopyComparison(inPlace, null, this).run(trial) == null) {
                 all.remove();
                 return true;
             }
@@ -275,7 +358,7 @@ final class CopyComparison {
     }
 
     private int hash(Place collection, Node element) {
-        return hash(collection.actual.form == Form.MAP ? element.fields.get(0).node() : element, HASH_DEPTH);
+        return hash(keyOf(collection, element), HASH_DEPTH);
     }
 
     private int hash(Node node, int depth) {
@@ -295,7 +378,7 @@ final class CopyComparison {
     }
 
     /** Returns whether recovery fills an object in a final field, instead of leaving it as it was constructed. */
-    private static boolean isMutable(Node node) {
+    static boolean isMutable(Node node) {
         Object object = node.object;
         if (object == null || node.form == Form.VALUE) {
             return object != null && CopyRules.isCopied(object);

@@ -1,15 +1,19 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.AfterRecovery;
 import dev.reknit.Ephemeral;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.Host;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.security.CodeSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,6 +33,7 @@ import java.util.SortedSet;
 import java.util.concurrent.DelayQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +54,21 @@ final class DeepCopy {
         }
     };
 
+    /** Whether the class file of a class, as it was before any agent, refers to Reknit. */
+    private static final ClassValue<Boolean> USES_REKNIT = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try (InputStream in = type.getResourceAsStream('/' + type.getName().replace('.', '/') + ".class")) {
+                return in == null || new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).contains("dev/reknit/");
+            } catch (IOException unreadable) {
+                return true;
+            }
+        }
+    };
+
     private final Object root;
     private final @Nullable Map<String, @Nullable Object> rootFields;
+    private final ToLongFunction<Object> numbers;
     private final String application;
     private final Map<Object, Node> nodes = new IdentityHashMap<>();
     private final Deque<Node> unread = new ArrayDeque<>();
@@ -82,6 +100,15 @@ final class DeepCopy {
         @Nullable
         Object value;
 
+        /** The number under which the object is stored; 0 if it has none. */
+        long number;
+
+        /** The transient fields that are not saved, that nothing declares as dispensable, and that hold a value. */
+        List<Field> setTransients = List.of();
+
+        /** As {@link #setTransients}, for those that are null, 0 or false. */
+        List<Field> unsetTransients = List.of();
+
         /** Whether its class is the application's. */
         boolean isOwn;
 
@@ -107,24 +134,39 @@ final class DeepCopy {
      * The layout of a class outside the JDK.
      *
      * @param fields including the transient ones
+     * @param transients the transient fields whose loss at recovery is reported
      * @param source the jar or folder of the class
-     * @param formSource the jar or folder of the class that defines its serialized form; null for the default form
+     * @param form the class that defines its serialized form; null for the default form
      */
     private record Layout(
-            List<Field> fields, String source, @Nullable String formSource, boolean hasSummary) {
+            List<Field> fields,
+            List<Field> transients,
+            String source,
+            boolean isWoven,
+            @Nullable Class<?> form,
+            boolean hasSummary) {
 
         static Layout of(Class<?> type) {
             List<Field> fields = new ArrayList<>();
-            String formSource = null;
+            Class<?> form = null;
+            boolean hasCallback = false;
             for (Class<?> each = type; !TypeRules.isJdk(each); each = each.getSuperclass()) {
                 OpenPackages.share(each);
                 Arrays.stream(each.getDeclaredFields()).filter(Layout::isData).forEach(fields::add);
-                formSource = Serializable.class.isAssignableFrom(type) && definesForm(each) ? source(each) : formSource;
+                form = Serializable.class.isAssignableFrom(type) && definesForm(each) ? each : form;
+                hasCallback |= isWoven(each) && hasCallback(each);
             }
+            boolean hasForm = form != null;
             return new Layout(
                     fields,
+                    hasCallback
+                            ? List.of()
+                            : fields.stream()
+                                    .filter(each -> needsRecovery(each, hasForm))
+                                    .toList(),
                     source(type),
-                    formSource,
+                    isWoven(type),
+                    form,
                     JdkContents.overrides(type, "hashCode") && JdkContents.overrides(type, "toString"));
         }
 
@@ -136,7 +178,26 @@ final class DeepCopy {
                     && field.trySetAccessible();
         }
 
-        static String source(Class<?> type) {
+        /**
+         * Returns whether a field is transient, and its class relies on its value. A woven class declares the opposite
+         * by {@link Ephemeral}. Other classes cannot, but they cannot compute a final field again either.
+         */
+        private static boolean needsRecovery(Field field, boolean hasForm) {
+            return Modifier.isTransient(field.getModifiers())
+                    && (isWoven(field.getDeclaringClass()) || (Modifier.isFinal(field.getModifiers()) && !hasForm));
+        }
+
+        private static boolean isWoven(Class<?> type) {
+            return Arrays.stream(type.getDeclaredFields())
+                    .anyMatch(each -> each.getName().equals("reknit$state"));
+        }
+
+        private static boolean hasCallback(Class<?> type) {
+            return Arrays.stream(type.getDeclaredMethods())
+                    .anyMatch(each -> each.isAnnotationPresent(AfterRecovery.class));
+        }
+
+        private static String source(Class<?> type) {
             CodeSource source = type.getProtectionDomain().getCodeSource();
             return source == null ? "" : String.valueOf(source.getLocation());
         }
@@ -147,13 +208,20 @@ final class DeepCopy {
         }
     }
 
+    /** Copies a state whose objects have no numbers. The caller has paused the undo log. */
+    DeepCopy(Object root) {
+        this(root, null, any -> 0);
+    }
+
     /**
      * Copies a state. The caller has paused the undo log.
      *
      * @param rootFields replace the fields of the root, by {@code declaringClass.name}; null to read its own
+     * @param numbers returns the number under which an object is stored, or 0
      */
-    DeepCopy(Object root, @Nullable Map<String, @Nullable Object> rootFields) {
+    DeepCopy(Object root, @Nullable Map<String, @Nullable Object> rootFields, ToLongFunction<Object> numbers) {
         this.root = root;
+        this.numbers = numbers;
         this.rootFields = rootFields;
         Class<?> type = GeneratedClasses.bean(root.getClass());
         application = type.isArray() || TypeRules.isJdk(type) ? "" : LAYOUTS.get(type).source;
@@ -182,6 +250,7 @@ final class DeepCopy {
         }
         return nodes.computeIfAbsent(object, any -> {
             Node node = new Node(object);
+            node.number = numbers.applyAsLong(object);
             unread.add(node);
             return node;
         });
@@ -281,20 +350,19 @@ final class DeepCopy {
 
     private void readObject(Node node, Object object, Class<?> type) throws IllegalAccessException {
         Layout layout = LAYOUTS.get(type);
-        boolean isForeign = !layout.source.equals(application);
+        boolean isForeign = isForeign(type);
         boolean hasContents = (object != root || rootFields == null) && readCollection(node, object);
         if (hasContents && isForeign) {
             return;
         }
         node.value = type.getName();
-        boolean isLibrary = !hasContents && layout.formSource != null && !layout.formSource.equals(application);
+        boolean isLibrary = !hasContents && layout.form != null && isForeign(layout.form);
         node.isOwn = !isLibrary && (!isForeign || object instanceof Marked);
         node.isLibrary = isLibrary;
         node.summary = isLibrary && layout.hasSummary ? summary(object) : null;
         for (Field each : layout.fields) {
             boolean isTransient = Modifier.isTransient(each.getModifiers());
-            boolean isInherited =
-                    hasContents && !Layout.source(each.getDeclaringClass()).equals(application);
+            boolean isInherited = hasContents && isForeign(each.getDeclaringClass());
             boolean isResource =
                     object instanceof AutoCloseable || AutoCloseable.class.isAssignableFrom(each.getType());
             if ((!isTransient || (isLibrary && !isResource)) && !isInherited) {
@@ -305,6 +373,36 @@ final class DeepCopy {
                         new Member(each.getName(), Modifier.isFinal(each.getModifiers()), isTransient, node(value)));
             }
         }
+        if (!layout.transients.isEmpty()) {
+            node.setTransients = new ArrayList<>();
+            node.unsetTransients = new ArrayList<>();
+            for (Field each : layout.transients) {
+                if (Modifier.isFinal(each.getModifiers()) || canDeclare(each.getDeclaringClass())) {
+                    (isSet(each, object) ? node.setTransients : node.unsetTransients).add(each);
+                }
+            }
+        }
+    }
+
+    /** Returns whether a class is not woven, and comes from another jar or folder than the root. */
+    private boolean isForeign(Class<?> type) {
+        Layout layout = LAYOUTS.get(type);
+        return !layout.isWoven && !layout.source.equals(application);
+    }
+
+    /**
+     * Returns whether the authors of a woven class can annotate its fields. They cannot if only the agent has woven it,
+     * from the jar of a library.
+     */
+    private boolean canDeclare(Class<?> woven) {
+        return LAYOUTS.get(woven).source.equals(application) || USES_REKNIT.get(woven);
+    }
+
+    private static boolean isSet(Field field, Object holder) throws IllegalAccessException {
+        Object value = field.get(holder);
+        return field.getType().isPrimitive()
+                ? !value.equals(Array.get(Array.newInstance(field.getType(), 1), 0))
+                : value != null;
     }
 
     /**

@@ -1,11 +1,15 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,22 +93,49 @@ public final class Verification {
     }
 
     /**
+     * The decoded state of a durable object.
+     *
+     * @param fields the fields of the object itself, by {@code declaringClass.name}
+     * @param numbers the numbers of the decoded objects, by identity
+     */
+    public record Decoded(Map<String, @Nullable Object> fields, Map<Object, Long> numbers) {}
+
+    /** Returns the transient fields that the constructor of a durable object has left unset, for {@link #checkCommit}. */
+    public static Set<Field> unsetTransients(Object constructed) {
+        return LostTransients.unsetIn(copy(constructed));
+    }
+
+    /**
      * Compares a durable object with its stored state. The caller holds the object's lock.
      *
      * @param call names the call that is about to commit
-     * @param stored is given the other durable objects that the state refers to, and decodes the fields of the object,
-     *     by {@code declaringClass.name}
+     * @param numbers returns the number under which a live object is stored, or 0
+     * @param unset the result of {@link #unsetTransients}
+     * @param stored is given the other durable objects that the state refers to, and decodes the state
      * @throws AssertionError if they differ
      */
     public static void checkCommit(
-            Object call, Object root, Function<List<Object>, Map<String, @Nullable Object>> stored) {
+            Object call,
+            Object root,
+            ToLongFunction<Object> numbers,
+            Set<Field> unset,
+            Function<List<Object>, Decoded> stored) {
+        Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
         CopyComparison.Difference found;
         UndoLog paused = UndoLog.pause();
         try {
-            DeepCopy live = new DeepCopy(root, null);
-            found = CopyComparison.of(live, new DeepCopy(root, stored.apply(live.durables())), false);
+            DeepCopy live = new DeepCopy(root, null, numbers);
+            Decoded decoded = stored.apply(live.durables());
+            found = CopyComparison.ofRestart(
+                    live,
+                    new DeepCopy(root, decoded.fields, each -> decoded.numbers.getOrDefault(each, 0L)),
+                    new LostTransients(live, unset),
+                    declared == null || !declared.recoverFinals());
         } finally {
             UndoLog.resume(paused);
+        }
+        if (found != null && found.lost() != null) {
+            throw transientLost(call, found.path(), found.lost());
         }
         if (found != null) {
             throw failure(
@@ -115,11 +146,35 @@ public final class Verification {
         }
     }
 
+    private static AssertionError transientLost(Object call, String path, Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        String remedy = Libraries.isLibrary(owner)
+                ? "Remove transient, or weave " + owner.getName()
+                : "Remove transient to save it, set it in an @AfterRecovery method of " + owner.getSimpleName()
+                        + ", or mark it @Ephemeral if it may be lost";
+        return failure(call, path, path + " is transient, and would be unset after recovery", remedy, null);
+    }
+
+    /** Returns whether the object that a constructor has assigned to a final field has the saved contents. */
+    public static boolean isSame(Object constructed, Object saved) {
+        return constructed == saved || CopyComparison.of(copy(constructed), copy(saved), false) == null;
+    }
+
+    /** Creates the error for a recovery after which final fields, named as {@code Class.field}, lack their values. */
+    public static AssertionError finalsReplaced(Object object, List<String> fields) {
+        return failure(
+                "the recovery of " + object,
+                fields.get(0),
+                "the constructor has replaced the saved value of " + String.join(", ", fields),
+                "Set @Checkpointed(recoverFinals = true), or mark the field @Ephemeral if it is not state",
+                null);
+    }
+
     /** Copies an object before a call. */
     static DeepCopy copy(Object root) {
         UndoLog paused = UndoLog.pause();
         try {
-            return new DeepCopy(root, null);
+            return new DeepCopy(root);
         } finally {
             UndoLog.resume(paused);
         }
@@ -141,16 +196,22 @@ public final class Verification {
         return null;
     }
 
-    /**
-     * Creates the error for a call that failed verification. The failure is also reported separately, since the
-     * application may catch the error.
-     */
+    /** Creates the error for a call that failed verification. */
     public static AssertionError failure(Object call, String path, String difference, @Nullable Throwable cause) {
-        AssertionError failure = new AssertionError(
-                "Verification of " + call + " failed: " + difference
-                        + ". Change the state only in woven code on the calling thread, or mark the field @Ephemeral"
+        return failure(
+                call,
+                path,
+                difference,
+                "Change the state only in woven code on the calling thread, or mark the field @Ephemeral"
                         + " if it is not state",
                 cause);
+    }
+
+    /** Creates an error, and also reports it, since the application may catch the error. */
+    private static AssertionError failure(
+            Object call, String path, String difference, String remedy, @Nullable Throwable cause) {
+        AssertionError failure =
+                new AssertionError("Verification of " + call + " failed: " + difference + ". " + remedy, cause);
         Environment.current().publish(StoreCode.VERIFICATION_FAILED.at(call, path, failure));
         return failure;
     }

@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -45,15 +49,14 @@ class CopyComparisonTest {
 
     private static <T> @Nullable String pathAfter(T content, Consumer<T> change) {
         Box box = new Box(content);
-        DeepCopy before = new DeepCopy(box, null);
-        assertThat(CopyComparison.of(new DeepCopy(box, null), before, true)).isNull();
+        DeepCopy before = new DeepCopy(box);
+        assertThat(CopyComparison.of(new DeepCopy(box), before, true)).isNull();
         change.accept(content);
-        return path(CopyComparison.of(new DeepCopy(box, null), before, true));
+        return path(CopyComparison.of(new DeepCopy(box), before, true));
     }
 
     private static @Nullable String pathBetween(Object live, Object recovered) {
-        return path(
-                CopyComparison.of(new DeepCopy(new Box(live), null), new DeepCopy(new Box(recovered), null), false));
+        return path(CopyComparison.of(new DeepCopy(new Box(live)), new DeepCopy(new Box(recovered)), false));
     }
 
     private static @Nullable String path(CopyComparison.@Nullable Difference found) {
@@ -101,6 +104,32 @@ class CopyComparisonTest {
     void setOfSimilarObjectsWithCycles_isPairedByContents() {
         assertThat(pathBetween(ring(1, 2, 3, 3), ring(3, 2, 3, 1))).isNull();
         assertThat(pathBetween(ring(1, 2, 3, 3), ring(1, 2, 2, 3))).isNotNull();
+    }
+
+    @Test
+    void objectsThatLookAlike_arePairedByTheirNumbersOrIdentities() {
+        Map<Object, Long> numbers = new IdentityHashMap<>();
+        List<Box> live = friends(numbers);
+        List<Box> decoded = friends(numbers);
+        Function<List<Box>, DeepCopy> copy =
+                boxes -> new DeepCopy(new Box(new HashSet<>(boxes)), null, each -> numbers.getOrDefault(each, 0L));
+
+        assertThat(CopyComparison.of(copy.apply(live), copy.apply(decoded), false))
+                .isNull();
+        decoded.get(7).content = new HashSet<>(decoded.subList(1, decoded.size()));
+        assertThat(CopyComparison.of(copy.apply(live), copy.apply(decoded), false))
+                .isNotNull();
+        assertThat(pathAfter(new HashSet<>(live), any -> {})).isNull();
+    }
+
+    /** Returns numbered boxes, each with a set of all others. */
+    private static List<Box> friends(Map<Object, Long> numbers) {
+        List<Box> all = Stream.generate(() -> new Box(null)).limit(60).toList();
+        for (Box each : all) {
+            each.content = all.stream().filter(other -> other != each).collect(Collectors.toSet());
+            numbers.put(each, all.indexOf(each) + 1L);
+        }
+        return all;
     }
 
     private static Set<Box> ring(int... numbers) {

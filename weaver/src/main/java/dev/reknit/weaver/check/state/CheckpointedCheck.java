@@ -20,8 +20,17 @@ import net.bytebuddy.jar.asm.Type;
 /** Validates uses of {@link dev.reknit.Checkpointed}. */
 public final class CheckpointedCheck implements Check {
     /** The attributes that configure durable objects rather than individual calls. */
-    private static final List<String> OF_OBJECTS =
-            List.of("name", "store", "every", "interval", "intervalUnit", "keep", "recover", "journal", "onDivergence");
+    private static final List<String> OF_OBJECTS = List.of(
+            "name",
+            "store",
+            "every",
+            "interval",
+            "intervalUnit",
+            "keep",
+            "recover",
+            "recoverFinals",
+            "journal",
+            "onDivergence");
 
     @Override
     public void check(Subject subject, Problems problems) {

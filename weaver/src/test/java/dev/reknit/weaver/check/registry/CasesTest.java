@@ -64,6 +64,7 @@ class CasesTest {
             "BackedUp.exclude",
             "Checkpointed.journal",
             "Checkpointed.onDivergence",
+            "Checkpointed.recoverFinals",
             "CircuitBreaker.window",
             "Classify.causes",
             "Classify.closeDiscarded",

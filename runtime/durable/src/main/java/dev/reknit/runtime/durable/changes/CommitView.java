@@ -4,6 +4,7 @@ import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.StateParts;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,9 @@ public interface CommitView {
 
     /** Returns whether an object is reachable from the durable object. Takes time proportional to the state. */
     boolean has(Object part);
+
+    /** Returns those of some objects that the state {@linkplain #has has}, by one search. */
+    List<Object> having(List<Object> parts);
 
     /**
      * Returns whether a changed object may be a part of this state, either because it has been a part before, or

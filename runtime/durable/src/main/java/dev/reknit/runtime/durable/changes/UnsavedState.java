@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
@@ -621,6 +622,13 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         assert object().isLocked();
         Object self = object().object();
         return self != null && table.reaches(self, part);
+    }
+
+    @Override
+    public List<Object> having(List<Object> candidates) {
+        assert object().isLocked();
+        Object self = object().object();
+        return self == null ? List.of() : new GraphWalk(table, self).find(candidates);
     }
 
     @Override

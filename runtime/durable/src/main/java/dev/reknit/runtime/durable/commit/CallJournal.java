@@ -203,6 +203,9 @@ public abstract class CallJournal implements JournalMode {
      */
     void verify(Object call, @Nullable EncodedCheckpoint pending) {}
 
+    /** Receives the object as its constructor has left it, before it is recovered. */
+    public void constructed(Object self) {}
+
     /** Notes that a record has been appended to the journal, and ends at the given position. */
     public void appended(EncodedCheckpoint record, long position) {
         unsaved.recordAppended(record, position);

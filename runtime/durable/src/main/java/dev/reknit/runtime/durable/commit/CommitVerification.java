@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.commit;
 
+import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.format.LoggedCheckpoints;
@@ -12,10 +13,11 @@ import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.StoreException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,24 +51,27 @@ final class CommitVerification {
     /**
      * Checks an object.
      *
-     * @param baseline the position of the state that its next record builds on
+     * @param unset the transient fields that its constructor has left unset
      * @param pending the encoded changes; null if the call commits none
      * @throws AssertionError if recovery would find another state
      * @throws StoreException if the store cannot be read
      */
-    static void check(Object call, ObjectContext object, long baseline, @Nullable EncodedCheckpoint pending) {
+    static void check(Object call, CommitView state, Set<Field> unset, @Nullable EncodedCheckpoint pending) {
+        ObjectContext object = state.object();
         Object self = object.object();
         if (self == null) {
             return;
         }
-        CommitVerification stored = new CommitVerification(object, baseline);
+        CommitVerification stored =
+                new CommitVerification(object, state.pending().baseline().position());
         try {
             if ((pending != null && pending.base() == 0) || stored.read()) {
                 if (pending != null) {
                     pending.records().forEach(stored::add);
                     stored.root = pending.root();
                 }
-                Verification.checkCommit(call, self, others -> stored.decode(self, others));
+                Verification.checkCommit(
+                        call, self, state.table()::number, unset, others -> stored.decode(self, others));
             }
         } catch (StateReadException unreadable) {
             String path = self.getClass().getSimpleName();
@@ -116,10 +121,10 @@ final class CommitVerification {
         chunks.add(new Chunk(type, bytes));
     }
 
-    private Map<String, @Nullable Object> decode(Object self, List<Object> others) {
+    private Verification.Decoded decode(Object self, List<Object> others) {
         GraphDecoding decoding = new GraphDecoding(object.types().with((type, key) -> find(others, type, key)));
         chunks.forEach(each -> decoding.record(each.type, each.bytes));
-        return decoding.readFields(self, root);
+        return new Verification.Decoded(decoding.readFields(self, root), decoding.numbers());
     }
 
     /** Resolves a reference without loading anything. */

@@ -13,8 +13,11 @@ import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.StoreException;
+import java.lang.reflect.Field;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,9 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     private boolean lastCallChanged;
     private long calls;
+
+    /** The transient fields that the constructor has left unset; known only in the verification mode. */
+    private Set<Field> unsetTransients = Set.of();
 
     public RedoJournal(ObjectContext object, ChangeListener listener) {
         super(object, listener);
@@ -174,7 +180,14 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     void verify(Object call, @Nullable EncodedCheckpoint pending) {
-        CommitVerification.check(call, object(), unsaved().baseline().position(), pending);
+        CommitVerification.check(call, forCommit(), unsetTransients, pending);
+    }
+
+    @Override
+    public void constructed(Object self) {
+        if (Verification.isOn()) {
+            unsetTransients = Verification.unsetTransients(self);
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
+import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StagedParticipant;
 import dev.reknit.runtime.durable.context.StoreContext;
@@ -19,7 +20,9 @@ import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,11 +151,25 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     /**
      * Rejects a part that the unit has added to two objects. A part that the other object already contained before the
      * unit is checked later, when the part changes.
+     *
+     * <p>Both objects also encode the new parts of an element that has moved from one to the other, so only a search of
+     * their states shows whether a part is shared.
      */
     private static void checkSharedParts(AtomicUnit unit, CallJournal journal) {
-        Takeovers.forEach(journal.forCommit(), (part, other) -> {
+        CommitView own = journal.forCommit();
+        if (!own.table().hasForeign()) {
+            return;
+        }
+        Map<CommitView, List<Object>> inBoth = new LinkedHashMap<>();
+        Takeovers.forEach(own, (part, other) -> {
             if (other.object().lock().isHeldByCurrentThread() && other.isNew(part)) {
-                throw UnitChanges.shared(unit, part, other.object(), journal.object());
+                inBoth.computeIfAbsent(other, any -> new ArrayList<>()).add(part);
+            }
+        });
+        inBoth.forEach((other, parts) -> {
+            List<Object> shared = own.having(other.having(parts));
+            if (!shared.isEmpty()) {
+                throw UnitChanges.shared(unit, shared.get(0), other.object(), journal.object());
             }
         });
     }

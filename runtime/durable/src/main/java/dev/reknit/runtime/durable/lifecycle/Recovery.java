@@ -23,6 +23,7 @@ import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
+import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
@@ -96,7 +97,7 @@ public final class Recovery implements ReplayListener {
      */
     void run() {
         long start = environment.clock().nanoTime();
-
+        calls.constructed(self);
         try {
             ReplayResult result = loadAndReplay();
             replayed = result.entries() > 0 || !clusterCalls.isEmpty();
@@ -330,6 +331,9 @@ public final class Recovery implements ReplayListener {
     }
 
     private void reportFinal(List<String> fields) {
+        if (!fields.isEmpty() && Verification.isOn()) {
+            throw Verification.finalsReplaced(object, fields);
+        }
         if (!fields.isEmpty() && store.isFirst(fields)) {
             store.report(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, object, String.join(", ", fields));
         }

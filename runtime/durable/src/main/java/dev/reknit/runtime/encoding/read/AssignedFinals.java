@@ -1,25 +1,25 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.serializer.Serializer;
-import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
-import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.Conversion;
-import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.Instances;
-import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.Verification;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Assigns the saved values to those final fields of constructed objects that must not keep the constructor's value:
+ * Without {@link RecoveredFinals}, assigns the saved values to those final fields of constructed objects that must not
+ * keep the constructor's value:
  *
  * <ul>
  *   <li>fields that, according to the weaver, are initialized from a clock or a random source, such as ids and
@@ -53,6 +53,11 @@ final class AssignedFinals {
     /** The mutable objects in generated fields, whose own final fields may hold the generated value. */
     private final BitSet generated = new BitSet(0);
 
+    /** The immutable objects that stay as they were constructed. Only verification compares them. */
+    private final List<Kept> kept = new ArrayList<>(0);
+
+    private record Kept(Field field, Object constructed, Object saved) {}
+
     AssignedFinals(ObjectLoader graph, List<Runnable> afterFinals) {
         this.graph = graph;
         this.afterFinals = afterFinals;
@@ -66,29 +71,9 @@ final class AssignedFinals {
         return replaced.get(slot);
     }
 
-    /** Assigns the fields of one woven object. The input is positioned at its first field, and is not advanced. */
-    void assign(Object there, Serializer serializer, int slot, ByteInput saved) {
-        StoredClass type = graph.stored().typeOf(slot);
-        StateReader in = new StateReader(graph);
-        in.enter(saved.bytes, saved.at, saved.end, -1);
-        int[] places = graph.stored().scan().offsets(type.descriptor, in);
-        FieldMapping mapping = ResolvedClass.of(type).mapping();
-        for (int place = 0; place < (mapping == null ? type.finals : mapping.finals()); place++) {
-            int source = mapping == null ? place : mapping.sources()[place];
-            if (source >= 0) {
-                in.at = places[source];
-                assign(
-                        serializer.field(place),
-                        there,
-                        generated.get(slot),
-                        type.fields().get(source),
-                        in);
-            }
-        }
-    }
-
-    private void assign(Field field, Object there, boolean inGenerated, Shape.Field stored, StateReader in) {
-        boolean isGenerated = inGenerated || isGenerated(field);
+    /** Assigns one field of the object in a slot, if necessary. The input is at the saved value. */
+    void assign(Field field, Object there, int holder, Shape.Field stored, StateReader in) {
+        boolean isGenerated = generated.get(holder) || isGenerated(field);
         if (stored.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
             in.at++;
             assignObject(field, there, isGenerated, in.number());
@@ -109,6 +94,21 @@ final class AssignedFinals {
             afterFinals.add(() -> Instances.set(field, there, graph.object(number)));
         } else if (isGenerated) {
             generated.set(slot);
+        } else if (saved.isFixed() && saved.kind() != Kind.OBJECT && Verification.isOn()) {
+            Object constructed = Instances.get(field, there);
+            if (constructed != null && !SaveableSerializer.isSupplied(constructed)) {
+                afterFinals.add(() -> kept.add(new Kept(field, constructed, graph.object(number))));
+            }
         }
+    }
+
+    /** Returns the fields whose immutable object differs from the saved one. Call it after the recovery. */
+    List<String> differing() {
+        return kept.isEmpty()
+                ? List.of()
+                : kept.stream()
+                        .filter(each -> !Verification.isSame(each.constructed, each.saved))
+                        .map(each -> each.field.getDeclaringClass().getSimpleName() + '.' + each.field.getName())
+                        .toList();
     }
 }

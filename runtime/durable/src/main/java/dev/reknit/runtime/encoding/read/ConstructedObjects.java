@@ -11,11 +11,13 @@ import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConstructedObjects {
     /** The final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
-    final List<String> differing = new ArrayList<>(0);
+    private final List<String> differing = new ArrayList<>(0);
 
     /** Actions to run once all final fields have been paired with saved objects. */
     private final List<Runnable> afterFinals = new ArrayList<>(0);
@@ -36,6 +38,9 @@ final class ConstructedObjects {
     private final FixedParts fixed;
     private final AssignedFinals assigned;
 
+    /** Null unless all final fields get their saved values. */
+    private @Nullable RecoveredFinals recovered;
+
     ConstructedObjects(ObjectLoader graph) {
         this.graph = graph;
         stored = graph.stored();
@@ -45,13 +50,18 @@ final class ConstructedObjects {
         assigned = new AssignedFinals(graph, afterFinals);
     }
 
+    /** Selects the rule for final fields that the class of a durable object declares. */
+    void begin(Object root) {
+        recovered = RecoveredFinals.appliesTo(root) ? new RecoveredFinals(graph, fixed, afterFinals) : null;
+    }
+
     /** Binds a number to the object in a final field, and restores the saved state into that object. */
     void refill(long number, @Nullable Object there) {
         int slot = stored.slot(number);
         StoredClass type = stored.typeOf(slot);
         if (there == null) {
             throw new StateReadException("A final field is null, and the saved state has a " + type.descriptor.name()
-                    + " for it. Make the field not final, or let the constructor set it.");
+                    + " for it. Let the constructor set it" + FinalFields.OR_RECOVER);
         }
         if (graph.bindsOwner(slot, there)) {
             return;
@@ -85,14 +95,31 @@ final class ConstructedObjects {
         serializer.clear(there);
         StateReader.Place place = graph.enter(slot, slot);
         reader.begin(type);
-        if (serializer instanceof SaveableSerializer) {
-            assigned.assign(there, serializer, slot, reader);
-            differing.addAll(FinalFields.differing(there, type, reader, graph));
-        }
+        assignFinals(slot, there, serializer);
         serializer.refill(there, reader);
         graph.loadLater(slot, place);
         if (serializer instanceof BuiltIn && type.descriptor.isFixed()) {
             fixed.refill(slot, there);
+        }
+    }
+
+    private void assignFinals(int slot, Object there, Serializer serializer) {
+        StoredClass type = stored.typeOf(slot);
+        RecoveredFinals all = recovered;
+        if (all != null) {
+            all.filled(there);
+            if (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer) {
+                FinalFields.forEach(
+                        serializer, type, reader, graph, (field, saved, in) -> all.assign(field, there, saved, in));
+            }
+        } else if (serializer instanceof SaveableSerializer) {
+            FinalFields.forEach(
+                    serializer,
+                    type,
+                    reader,
+                    graph,
+                    (field, saved, in) -> assigned.assign(field, there, slot, saved, in));
+            differing.addAll(FinalFields.differing(there, type, reader, graph));
         }
     }
 
@@ -130,8 +157,16 @@ final class ConstructedObjects {
         }
     }
 
-    boolean isReplaced(int slot) {
-        return assigned.isReplaced(slot);
+    boolean isReplaced(int slot, @Nullable Object there) {
+        return recovered != null ? recovered.isReplaced(slot, there) : assigned.isReplaced(slot);
+    }
+
+    /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
+    List<String> differing() {
+        List<String> ofObjects = assigned.differing();
+        return ofObjects.isEmpty()
+                ? differing
+                : Stream.concat(differing.stream(), ofObjects.stream()).toList();
     }
 
     /** Runs the actions that had to wait until all final fields were paired with saved objects. */

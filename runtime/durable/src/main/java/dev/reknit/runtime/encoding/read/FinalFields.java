@@ -14,9 +14,11 @@ import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.CodecSerializer;
+import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.GeneratedSubclassSerializer;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
@@ -39,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * instantiated. In an already constructed object, the value exists and cannot be replaced.
  */
 final class FinalFields {
+    /** The remedy for every constructed value that does not match the saved one. */
+    static final String OR_RECOVER = ", or set @Checkpointed(recoverFinals = true).";
+
     /**
      * The saved final fields of a class and its superclasses, by name. A name that several of these classes declare
      * maps to null.
@@ -92,6 +97,30 @@ final class FinalFields {
         }
     }
 
+    /** Receives a final field, with an input that is positioned at its saved value. */
+    interface Visitor {
+        void visit(Field field, Shape.Field saved, StateReader in);
+    }
+
+    /**
+     * Visits the final fields of a class that have a saved value.
+     *
+     * @param saved positioned at the first field of the object; not advanced
+     */
+    static void forEach(Serializer serializer, StoredClass type, ByteInput saved, ObjectLoader graph, Visitor visitor) {
+        StateReader in = new StateReader(graph);
+        in.enter(saved.bytes, saved.at, saved.end, -1);
+        int[] places = graph.stored().scan().offsets(type.descriptor, in);
+        FieldMapping mapping = ResolvedClass.of(type).mapping();
+        for (int place = 0; place < (mapping == null ? type.finals : mapping.finals()); place++) {
+            int source = mapping == null ? place : mapping.sources()[place];
+            if (source >= 0) {
+                in.at = places[source];
+                visitor.visit(serializer.field(place), type.fields().get(source), in);
+            }
+        }
+    }
+
     /**
      * Throws if the object in a final field cannot be filled with the saved state.
      *
@@ -102,13 +131,13 @@ final class FinalFields {
             Object there, @Nullable Object made, Descriptor then, @Nullable Serializer serializer, Serializer today) {
         if (made != null) {
             throw new StateReadException("Two final fields refer to two objects of " + then.name()
-                    + ", and the saved state has one object for both. Let the constructor set both to the same, or make one"
-                    + " not final.");
+                    + ", and the saved state has one object for both. Let the constructor set both to the same"
+                    + OR_RECOVER);
         }
         if (!fits(today, then, serializer)) {
             throw new StateReadException("A final field refers to a "
                     + there.getClass().getName() + ", and the saved state has a " + then.name()
-                    + " for it. Create that type in the constructor, or make the field not final.");
+                    + " for it. Create that type in the constructor" + OR_RECOVER);
         }
     }
 
@@ -134,7 +163,7 @@ final class FinalFields {
         }
     }
 
-    private static boolean fits(Serializer today, Descriptor then, @Nullable Serializer serializer) {
+    static boolean fits(Serializer today, Descriptor then, @Nullable Serializer serializer) {
         Descriptor now = today.descriptor();
         if (today instanceof FormSerializer || today instanceof FieldsSerializer || Form.of(then) != null) {
             return today.shapes().get(today.shapes().size() - 1).isNamed(then.name()) && now.kind() == then.kind();

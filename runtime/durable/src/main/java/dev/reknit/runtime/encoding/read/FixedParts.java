@@ -171,7 +171,7 @@ final class FixedParts {
                         + Serializers.of(holder).descriptor().name()
                         + ", which cannot be filled, and it is ambiguous which of its elements is the "
                         + stored.typeOf(stored.slot(saved.get(i))).descriptor.name()
-                        + " of the saved state. Make the field not final.");
+                        + " of the saved state. Make the field not final" + FinalFields.OR_RECOVER);
             }
             graph.refill(saved.get(i), there.get(i));
         }

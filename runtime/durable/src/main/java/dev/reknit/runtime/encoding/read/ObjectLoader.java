@@ -129,6 +129,7 @@ public final class ObjectLoader implements ReadContext {
             StoredClass type = stored.typeOf(stored.slot(number));
             Serializer saved = serializer(type);
             this.root = root;
+            finals.begin(root);
             FinalFields.checkRoot(root, type.descriptor, saved instanceof SaveableSerializer ? saved : null);
             refill(number, root);
             finish();
@@ -257,8 +258,8 @@ public final class ObjectLoader implements ReadContext {
     }
 
     @Override
-    public boolean isReplaced(long number) {
-        return finals.isReplaced(stored.slot(number));
+    public boolean isReplaced(long number, @Nullable Object there) {
+        return finals.isReplaced(stored.slot(number), there);
     }
 
     @Override
@@ -655,7 +656,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
     public List<String> differing() {
-        return finals.differing;
+        return finals.differing();
     }
 
     /** Returns whether the objects are exactly as stored, so that the next encoding can build on the stored bytes. */

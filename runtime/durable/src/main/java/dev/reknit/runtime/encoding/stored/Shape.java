@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding.stored;
 import dev.reknit.runtime.OpenPackages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,12 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
         java.lang.reflect.Field constant = type.getDeclaredField(CONSTANT);
         constant.setAccessible(true);
         return parse(String.valueOf(constant.get(null)));
+    }
+
+    /** Returns whether a class itself, not only a superclass, was woven as a part of durable state. */
+    public static boolean isWoven(Class<?> type) {
+        return Stream.of(type.getDeclaredFields())
+                .anyMatch(each -> each.getName().equals(CONSTANT));
     }
 
     // Implemented by hand, since the generated methods take 20 ms to link.

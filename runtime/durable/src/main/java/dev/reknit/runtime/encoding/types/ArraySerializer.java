@@ -78,9 +78,10 @@ public final class ArraySerializer extends Serializer {
     public void refill(Object there, StateReader from) {
         int length = from.takeLength();
         if (length != Array.getLength(there)) {
-            throw new StateReadException("A final field refers to an array of " + Array.getLength(there)
-                    + " elements, and the saved state has one of " + length
-                    + " for it. Create it with that length in the constructor, or make the field not final.");
+            throw new StateReadException(
+                    "A final field refers to an array of " + Array.getLength(there)
+                            + " elements, and the saved state has one of " + length
+                            + " for it. Create it with that length in the constructor, or set @Checkpointed(recoverFinals = true).");
         }
     }
 

@@ -13,6 +13,7 @@ import java.lang.reflect.Modifier;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +41,18 @@ public final class ConstantSerializer extends Serializer {
         for (Field each : type.getDeclaredFields()) {
             if (isConstant(each)) {
                 Object value = value(each);
-                if (value != null) {
-                    names.putIfAbsent(value, each.getName());
+                // Prefer a public name, since a library may drop the others in its next release.
+                if (value != null && (!names.containsKey(value) || isPublicAlias(each, names.get(value)))) {
+                    names.put(value, each.getName());
                 }
             }
         }
+    }
+
+    private boolean isPublicAlias(Field field, String known) {
+        return Modifier.isPublic(field.getModifiers())
+                && Stream.of(type().getFields())
+                        .noneMatch(each -> each.getName().equals(known));
     }
 
     private boolean isConstant(Field field) {
@@ -76,7 +84,7 @@ public final class ConstantSerializer extends Serializer {
      * Returns the serializer of an object that is a constant of its class or a superclass; null if the object is not
      * such a constant.
      */
-    static @Nullable Serializer ofConstant(Object object) {
+    public static @Nullable Serializer ofConstant(Object object) {
         for (Class<?> each = object.getClass(); hasFields(each); each = each.getSuperclass()) {
             if (of(each).names.containsKey(object)) {
                 return of(each);
@@ -117,8 +125,15 @@ public final class ConstantSerializer extends Serializer {
                 }
             }
         }
+        Object successor = JacksonFactories.successor(type(), name);
+        if (successor != null) {
+            from.graph().outdated();
+            return successor;
+        }
         throw new StateReadException("The saved state has the constant " + type().getName() + '.' + name
-                + ", which no longer exists. Restore it, or annotate its replacement with @FormerNames(\"" + name
-                + "\").");
+                + ", which no longer exists. "
+                + (Saveable.class.isAssignableFrom(type())
+                        ? "Restore it, or annotate its replacement with @FormerNames(\"" + name + "\")."
+                        : LibraryTypes.UPGRADE_REMEDY));
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Shape;
 import java.util.ArrayList;
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Maps the current fields of a class to the fields of an object that an earlier version of the class has written.
  *
  * <p>A stored field matches a current one if their declaring classes match, and their names do. Either may match by a
- * {@linkplain dev.reknit.FormerNames former name}; a field's current name takes precedence. {@link Conversion} checks
- * that the current type can hold the stored values.
+ * {@linkplain dev.reknit.FormerNames former name}; a field's current name takes precedence. The remaining fields may
+ * have moved within the hierarchy, and match by their names alone. {@link Conversion} checks that the current type can
+ * hold the stored values.
  *
  * @param sources for each current field, in reading order, the index of the stored field; -1 for none
  * @param stored the stored fields, in their order
@@ -32,21 +34,20 @@ public record FieldMapping(
                 && then.levels().size() == now.levels().size()) {
             return null;
         }
-        int[] sources = new int[now.fields().size()];
-        boolean[] taken = new boolean[then.fields().size()];
-        int at = 0;
-        for (boolean first : new boolean[] {true, false}) {
-            for (Shape level : shapes) {
-                for (Shape.Field field : level.fields()) {
-                    if (field.isFinal() == first) {
-                        int source = source(then, level, field);
-                        sources[at++] = source;
-                        if (source >= 0) {
-                            taken[source] = true;
-                            Conversion.check(owner, field, then.fields().get(source));
-                        }
-                    }
-                }
+        List<Declared> stored = inOrder(then.levels());
+        List<Declared> current = inOrder(shapes);
+        int[] sources = new int[current.size()];
+        boolean[] taken = new boolean[stored.size()];
+        for (int i = 0; i < sources.length; i++) {
+            sources[i] = source(current.get(i), stored);
+            if (sources[i] >= 0) {
+                taken[sources[i]] = true;
+            }
+        }
+        matchMoved(current, stored, sources, taken);
+        for (int i = 0; i < sources.length; i++) {
+            if (sources[i] >= 0) {
+                Conversion.check(owner, current.get(i).field, stored.get(sources[i]).field);
             }
         }
         int[] unknown = new int[taken.length];
@@ -71,28 +72,84 @@ public record FieldMapping(
         return Arrays.stream(unknown).mapToObj(each -> stored.get(each).name()).toList();
     }
 
-    /**
-     * Returns the index of the stored field for a current one: in the same class of the hierarchy, by its name or else
-     * a former name.
-     */
-    private static int source(Descriptor then, Shape level, Shape.Field field) {
-        List<Shape> levels = new ArrayList<>();
-        for (Shape each : then.levels()) {
-            if (level.isNamed(each.name())) {
-                levels.add(each);
-            }
-        }
-        for (boolean former : new boolean[] {false, true}) {
-            for (Shape each : levels) {
-                for (Shape.Field stored : each.fields()) {
-                    if (former
-                            ? field.formerNames().contains(stored.name())
-                            : field.name().equals(stored.name())) {
-                        return then.indexOf(stored);
+    /** Returns the fields in the order of {@link Descriptor#fields}. */
+    private static List<Declared> inOrder(List<Shape> levels) {
+        List<Declared> fields = new ArrayList<>();
+        for (boolean first : new boolean[] {true, false}) {
+            for (Shape level : levels) {
+                for (Shape.Field each : level.fields()) {
+                    if (each.isFinal() == first) {
+                        fields.add(new Declared(level, each));
                     }
                 }
             }
         }
-        return -1;
+        return fields;
+    }
+
+    /** Returns the index of the stored field that a current one names together with its class; -1 for none. */
+    private static int source(Declared current, List<Declared> stored) {
+        int byFormerName = -1;
+        for (int i = 0; i < stored.size(); i++) {
+            Declared each = stored.get(i);
+            boolean isSameClass = current.level.isNamed(each.level.name());
+            if (isSameClass && current.field.name().equals(each.field.name())) {
+                return i;
+            }
+            if (byFormerName < 0
+                    && !current.field.formerNames().isEmpty()
+                    && (current.field.isNamed(each.toString())
+                            || (isSameClass && current.field.isNamed(each.field.name())))) {
+                byFormerName = i;
+            }
+        }
+        return byFormerName;
+    }
+
+    /**
+     * Matches the remaining fields by their names alone.
+     *
+     * @throws StateReadException if several remaining fields have the same name
+     */
+    private static void matchMoved(List<Declared> current, List<Declared> stored, int[] sources, boolean[] taken) {
+        int[] open = IntStream.range(0, taken.length).filter(i -> !taken[i]).toArray();
+        for (int i = 0; i < sources.length; i++) {
+            if (sources[i] >= 0) {
+                continue;
+            }
+            Shape.Field field = current.get(i).field;
+            int[] found = IntStream.of(open)
+                    .filter(each -> field.name().equals(stored.get(each).field.name()))
+                    .toArray();
+            if (found.length == 0) {
+                found = IntStream.of(open)
+                        .filter(each -> field.isNamed(stored.get(each).field.name()))
+                        .limit(1)
+                        .toArray();
+            }
+            if (found.length > 1 || (found.length == 1 && taken[found[0]])) {
+                throw ambiguous(
+                        current.get(i),
+                        IntStream.of(found).mapToObj(stored::get).toList());
+            }
+            if (found.length == 1) {
+                sources[i] = found[0];
+                taken[found[0]] = true;
+            }
+        }
+    }
+
+    private static StateReadException ambiguous(Declared current, List<Declared> stored) {
+        return new StateReadException("The saved state has " + stored + ", and it is ambiguous whether " + current
+                + " takes the place of such a field, since the name occurs in several classes of the hierarchy. Name the"
+                + " saved field on its successor, as in @FormerNames(\"" + stored.get(0) + "\").");
+    }
+
+    /** A field, with the class that declares it. */
+    private record Declared(Shape level, Shape.Field field) {
+        @Override
+        public String toString() {
+            return level.name() + '.' + field.name();
+        }
     }
 }

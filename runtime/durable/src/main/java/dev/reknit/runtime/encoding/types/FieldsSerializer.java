@@ -88,7 +88,7 @@ public final class FieldsSerializer extends Serializer {
                 && CapturableTypes.isLibrary(type())) {
             throw new StateReadException(
                     "The saved state has a " + type().getName() + " with the fields " + mapping.lost()
-                            + ", which this version of the library has replaced. Start the former version, and move the values to a type of your own.");
+                            + ", which this version of the library has replaced. " + LibraryTypes.UPGRADE_REMEDY);
         }
     }
 

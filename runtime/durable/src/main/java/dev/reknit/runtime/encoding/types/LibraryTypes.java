@@ -62,11 +62,18 @@ public final class LibraryTypes {
             "org.eclipse.collections.api.multimap.ImmutableMultimap",
             "kotlin.Lazy");
 
+    /** The remedy if a saved object does not fit the current version of its class, which the user cannot change. */
+    static final String UPGRADE_REMEDY =
+            "Start with the former version of that class, and move the values to a type of your own.";
+
     private LibraryTypes() {}
 
     /** Returns the serializer of a class with {@linkplain CapturableTypes#hasLibraryState library state}. */
     public static Serializer serializer(Class<?> type) {
         try {
+            if (LibraryEntrySerializer.supports(type)) {
+                return new LibraryEntrySerializer(type);
+            }
             String refusal = refusal(type);
             if (refusal != null) {
                 return refused(type, refusal);

@@ -48,7 +48,7 @@ public interface ReadContext {
     boolean claim(int holder, @Nullable Object there);
 
     /** Returns whether a saved object takes the place of the one in a final field, instead of filling it. */
-    boolean isReplaced(long number);
+    boolean isReplaced(long number, @Nullable Object there);
 
     /** Binds a number to the object in a final field, and restores the saved state into that object. */
     void refill(long number, @Nullable Object there);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.Ephemeral;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -7,6 +8,9 @@ import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.StoredClass;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The current serializer of a {@link StoredClass}, and the mapping of its fields. Not thread-safe. */
@@ -77,6 +81,22 @@ public final class ResolvedClass {
             serializer = known;
         }
         return known;
+    }
+
+    /** Returns the stored fields that match no current field, except those that the class now declares ephemeral. */
+    public List<String> unknownFields() {
+        if (mapping == null || serializer == null || mapping.unknown().length == 0) {
+            return List.of();
+        }
+        List<String> names = new ArrayList<>(mapping.lost());
+        for (Class<?> level : FieldsSerializer.levels(serializer.type())) {
+            for (Field each : level.getDeclaredFields()) {
+                if (each.isAnnotationPresent(Ephemeral.class)) {
+                    names.remove(each.getName());
+                }
+            }
+        }
+        return names;
     }
 
     /** Returns an enum constant by the index of its name in the descriptor. */

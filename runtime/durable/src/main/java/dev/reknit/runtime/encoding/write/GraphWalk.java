@@ -5,9 +5,11 @@ import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.state.InstanceLock;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -53,6 +55,20 @@ public final class GraphWalk {
         boolean read = table.trial().write(object, meet);
         incomplete |= !read;
         return read;
+    }
+
+    /** Walks on until all of some objects are visited, and returns those that were. */
+    public List<Object> find(List<Object> wanted) {
+        Set<Object> missing = Collections.newSetFromMap(new IdentityHashMap<>());
+        missing.addAll(wanted);
+        List<Object> found = new ArrayList<>();
+        while (!isDone() && !missing.isEmpty()) {
+            if (missing.remove(next())) {
+                found.add(next());
+            }
+            boolean unused = read();
+        }
+        return found;
     }
 
     /** Returns whether an object could not be read, so that the walk may have missed others. */

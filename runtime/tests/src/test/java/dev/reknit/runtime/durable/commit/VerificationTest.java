@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.AfterRecovery;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.Environment;
@@ -68,7 +69,9 @@ class VerificationTest {
         @Key
         private final String name;
 
+        @Ephemeral
         private final int configured = fee;
+
         private final Map<String, Line> lines = new HashMap<>();
         private final Set<Line> open = new HashSet<>();
         private final Stats stats = new Stats();

@@ -1,0 +1,123 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Final and transient fields, changes of a hierarchy, and moved elements. The first release saves the state, the second
+ * is refactored, and the third follows the advice that the second gets. Each run is verified, and ends with a kill.
+ */
+@Tag("integration")
+class RefactoringTest {
+    private static final String RECOVER_FINALS = "@Checkpointed(recoverFinals = true)";
+
+    @TempDir
+    Path folder;
+
+    private final SoftAssertions softly = new SoftAssertions();
+    private Map<String, String> results = Map.of();
+
+    @ParameterizedTest
+    @EnumSource
+    void stateIsRecovered_orRejectedWithAdviceThatWorks(Program.Way way) throws Exception {
+        Program first = Program.release(way, folder, "refactoring", 1);
+        run(first, 1);
+        expectInvoice(1, "[n1]", "[xxxx]");
+        expect("transfer", "[] [17]");
+        expectFailure("shared", "RefusedCallException", "belongs to both");
+        expectNoWarning(first);
+
+        run(Program.release(way, folder, "refactoring", 2).loggingErrors(), 2);
+        expectRefactored();
+        expectAdvice();
+
+        Program third = Program.release(way, folder, "refactoring", 3);
+        run(third, 3);
+        expectFixed();
+        expectNoWarning(third);
+
+        run(third, 3);
+        expect("saved", "[white, white]");
+        expect("rebuilt", "[3, 3]");
+        expect("number", "101 3");
+        expect("shadowed", "[1/-1, 3/-3, 3/-3]");
+        softly.assertAll();
+    }
+
+    private void expectRefactored() {
+        expectInvoice(2, "[n1, n2]", "[xxx, xxxx]");
+        expect("replayed", "1 2");
+        expect("friends", "80");
+        expect("constructor", "lobby 2 4");
+        expect("moved", "2 [bbb 10 1 100 [tag, long], bb 20 2 200 [tag, long]] [bb, bbb]");
+        expect("transfer", "[] [27, 15, 17]");
+    }
+
+    private void expectAdvice() {
+        expectFailure("number", "AssertionError", "Ticket.number", RECOVER_FINALS);
+        expectFailure("fee", "AssertionError", "Tariff.fee", "@Ephemeral");
+        expectFailure("list", "AssertionError", "value of Route.stops. ", RECOVER_FINALS);
+        expectFailure("array", "StateRecoveryException", RECOVER_FINALS);
+        expectFailure("null", "StateRecoveryException", RECOVER_FINALS);
+        expectFailure("saved", "AssertionError", "Table.pieces[0].owner is transient", "Remove transient");
+        expectFailure("rebuilt", "AssertionError", "Index.words[0].length", "@AfterRecovery method of Word");
+        expectFailure("dispensable", "AssertionError", "Turn.player", "@Ephemeral");
+        expectFailure("shadowed", "StateRecoveryException", "@FormerNames(\"com.acme.Vehicle.id\")");
+        expectFailure("comparator", "StateRecoveryException", "@FormerNames(\"com.acme.Period.hours\")");
+    }
+
+    private void expectFixed() {
+        expectInvoice(3, "[n1, n2, n3]", "[xx, xxx, xxxx]");
+        expect("number", "101 2");
+        expect("fee", "3 2");
+        expect("list", "[stop 1] 2");
+        expect("array", "[2]");
+        expect("null", "[1, 3]");
+        expect("saved", "[white]");
+        expect("rebuilt", "[3]");
+        expect("dispensable", "1");
+        expect("shadowed", "[1/-1, 3/-3]");
+        expect("comparator", "[[3, 1], [3]]");
+    }
+
+    private void expectInvoice(int release, String notes, String sorted) {
+        expect(
+                "invoice",
+                "[101, I-101, true, Elm, 1, Terms[number=101, changes=" + notes
+                        + "], Optional[5], [101], [101], [101], ["
+                        + release + "], null, " + notes + ", true, [], 101/" + release + "/true, {notes=" + release
+                        + "}, " + sorted + "]");
+        expect("constructed", release + " " + release + " rates " + release + " true " + release);
+    }
+
+    private void run(Program program, int release) throws Exception {
+        assertThat(program.problems()).noneMatch(each -> each.startsWith("ERROR"));
+        results = program.run("Steps", String.valueOf(release)).stream()
+                .map(each -> each.split(": ", 2))
+                .collect(Collectors.toMap(each -> each[0], each -> each[1]));
+    }
+
+    /** The agent logs the warnings of a build, too. It cannot know that the constructor of a door gets null. */
+    private void expectNoWarning(Program program) throws IOException {
+        softly.assertThat(program.log().lines())
+                .filteredOn(each -> !each.contains("STATE_TRANSIENT_UNSET class=com.acme.Lobby"))
+                .noneMatch(each -> each.contains("WARN"));
+    }
+
+    private void expect(String name, String result) {
+        softly.assertThat(results.get(name)).as(name).isEqualTo(result);
+    }
+
+    private void expectFailure(String name, String type, String... parts) {
+        softly.assertThat(results.get(name)).as(name).startsWith(type).contains(parts);
+    }
+}
