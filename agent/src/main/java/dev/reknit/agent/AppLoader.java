@@ -4,6 +4,7 @@ import dev.reknit.Retry;
 import dev.reknit.runtime.Gate;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.rules.RuleBook;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.security.CodeSource;
 import java.security.ProtectionDomain;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The agent's state for one application class loader, which it holds weakly. Thread-safe. */
 final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope {
+    private static final String ANNOTATION = "dev/reknit/Checkpointed.class";
+
     private final WeakReference<ClassLoader> loader;
     private final ClassIndex index = new ClassIndex(this);
     private final Map<String, Place> places = new ConcurrentHashMap<>();
@@ -30,6 +35,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private final TrackingDecisions ownership;
     private volatile @Nullable Boolean seesRuntime;
     private volatile @Nullable Weaver weaver;
+    private volatile @Nullable Set<String> bundles;
     private final ClassScan scan = new ClassScan(this);
 
     /**
@@ -85,26 +91,48 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         if (from == null || from == ClassLoader.getSystemClassLoader()) {
             return from != null;
         }
-        String one = origin(from, name);
-        return one != null && one.equals(origin(from, heir));
+        String one = Origin.in(from, name).location();
+        return !one.isEmpty() && one.equals(Origin.in(from, heir).location());
     }
 
     @Override
-    public String location(String name) {
+    public Origin origin(String name) {
         ClassLoader from = loader.get();
-        String origin = from == null ? null : origin(from, name);
-        return origin == null ? "" : origin;
+        if (from == null) {
+            return Origin.DEPENDENCY;
+        }
+        Origin found = Origin.in(from, name);
+        if (!all.options().covers(name)) {
+            return found.isJar() ? Origin.DEPENDENCY : Origin.MODULE;
+        }
+        if (all.options().isState(name)) {
+            return Origin.OWN;
+        }
+        return found.isJar() && bundles(from).contains(found.location())
+                ? new Origin(Origin.Kind.BUNDLE, found.location())
+                : found;
+    }
+
+    /** Returns the locations that contain Reknit's annotations. An application's jar has them if it bundles its libraries. */
+    private Set<String> bundles(ClassLoader from) {
+        Set<String> known = bundles;
+        if (known == null) {
+            known = new HashSet<>();
+            try {
+                for (URL each : Collections.list(from.getResources(ANNOTATION))) {
+                    known.add(each.toString().replace(ANNOTATION, ""));
+                }
+            } catch (IOException failure) {
+                throw new UncheckedIOException("cannot find " + ANNOTATION, failure);
+            }
+            bundles = known;
+        }
+        return known;
     }
 
     @Override
     public int java() {
         return Runtime.version().feature();
-    }
-
-    private static @Nullable String origin(ClassLoader from, String name) {
-        URL file = from.getResource(name.concat(".class"));
-        String text = file == null ? "" : file.toString();
-        return text.endsWith(name.concat(".class")) ? text.substring(0, text.length() - name.length() - 6) : null;
     }
 
     /** Returns whether recovery may instantiate a class that the durable class does not name. */

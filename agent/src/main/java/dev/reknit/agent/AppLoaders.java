@@ -27,6 +27,10 @@ final class AppLoaders implements LaterClasses.Judge {
         tracking = options.tracking();
     }
 
+    Options options() {
+        return options;
+    }
+
     /** Whether a class may be tracked. */
     boolean mayTrack(String name) {
         return tracking && options.covers(name);

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param log where events go
  * @param include patterns of class names; empty for all
  * @param exclude patterns of class names that are not woven, even if they are included
+ * @param state patterns of the classes that belong to the application, in whatever jar or folder they are
  * @param rules rule files, which precede those that the agent finds by itself
  * @param tracking whether classes record the changes of checkpointed calls in the undo log
  * @param report the file for the weave report, which is written at exit; null for none
@@ -27,12 +28,13 @@ record Options(
         LogMode log,
         List<ClassNamePattern> include,
         List<ClassNamePattern> exclude,
+        List<ClassNamePattern> state,
         List<Path> rules,
         boolean tracking,
         @Nullable Path report,
         List<Path> scan,
         List<String> mistakes) {
-    private static final String ALLOWED = "log, include, exclude, rules, tracking, report, scan";
+    private static final String ALLOWED = "log, include, exclude, rules, tracking, report, scan, state";
     private static final String PROPERTY = "reknit.agent.";
 
     // Parses the options. Uses plain loops, because the first use of a stream or lambda slows down start-up.
@@ -65,6 +67,11 @@ record Options(
         return (include.isEmpty() && exclude.isEmpty()) || ClassNamePattern.select(name, include, exclude);
     }
 
+    /** Returns whether the option {@code state} declares a class to be the application's. */
+    boolean isState(String name) {
+        return !state.isEmpty() && ClassNamePattern.select(name, state, List.of());
+    }
+
     /** Returns the patterns that have matched no class so far. */
     List<String> unmatched() {
         List<String> found = new ArrayList<>();
@@ -78,12 +85,18 @@ record Options(
                 found.add("exclude=".concat(each.toString()));
             }
         }
+        for (ClassNamePattern each : state) {
+            if (!each.isUsed()) {
+                found.add("state=".concat(each.toString()));
+            }
+        }
         return found;
     }
 
     private static final class Builder {
         private final List<ClassNamePattern> include = new ArrayList<>();
         private final List<ClassNamePattern> exclude = new ArrayList<>();
+        private final List<ClassNamePattern> state = new ArrayList<>();
         private final List<Path> rules = new ArrayList<>();
         private final List<Path> scan = new ArrayList<>();
         private final List<String> mistakes = new ArrayList<>();
@@ -102,6 +115,7 @@ record Options(
                 case "log" -> setLog(value);
                 case "include" -> addPattern(include, key, value);
                 case "exclude" -> addPattern(exclude, key, value);
+                case "state" -> addPattern(state, key, value);
                 case "rules" -> addRules(value);
                 case "tracking" -> setTracking(value);
                 case "report" -> setReport(value);
@@ -178,6 +192,7 @@ record Options(
             report = other.report == null ? report : other.report;
             replace(include, other.include);
             replace(exclude, other.exclude);
+            replace(state, other.state);
             replace(rules, other.rules);
             replace(scan, other.scan);
             mistakes.addAll(other.mistakes);
@@ -195,6 +210,7 @@ record Options(
                     log == null ? LogMode.ON : log,
                     include,
                     exclude,
+                    state,
                     rules,
                     tracking == null || tracking,
                     report,

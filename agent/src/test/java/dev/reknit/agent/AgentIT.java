@@ -103,7 +103,7 @@ class AgentIT {
         assertThat(result.out()).isEqualTo("answer after 3\n");
         assertThat(result.errors())
                 .contains(
-                        "code=AGENT_OPTION_INVALID reason=unknown agent option \"colour\"; allowed: log, include, exclude, rules, tracking, report, scan")
+                        "code=AGENT_OPTION_INVALID reason=unknown agent option \"colour\"; allowed: log, include, exclude, rules, tracking, report, scan, state")
                 .contains("code=AGENT_OPTION_INVALID reason=unknown agent option \"size\"")
                 .contains("code=AGENT_OPTION_INVALID reason=agent option log = \"loud\"; allowed: on, debug, off");
     }

@@ -30,6 +30,13 @@ public interface WeaveSettings {
     @Input
     Property<Boolean> getTracking();
 
+    /**
+     * Whether all main classes are woven as state, so that durable objects of other projects track their changes.
+     * Default: false.
+     */
+    @Input
+    Property<Boolean> getState();
+
     /** Whether errors fail the build. If false, the members concerned stay unwoven. Default: true. */
     @Input
     Property<Boolean> getFailOnError();

@@ -71,6 +71,13 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     @Parameter(property = "reknit.tracking", defaultValue = "true")
     private boolean tracking;
 
+    /**
+     * Whether all main classes are woven as state, so that durable objects of other modules track their changes. Set it
+     * in a module of domain classes.
+     */
+    @Parameter(property = "reknit.state", defaultValue = "false")
+    private boolean state;
+
     /** Skips weaving. Classes that were woven by an earlier build stay woven. */
     @Parameter(property = "reknit.skip", defaultValue = "false")
     private boolean skip;
@@ -127,7 +134,8 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     private void weave(Directories directories, List<Path> ruleFiles)
             throws IOException, DependencyResolutionRequiredException, MojoFailureException {
         long start = System.nanoTime();
-        WeaveOptions options = new WeaveOptions(includes, excludes, ruleFiles, tracking, failOnError, failOnWarning);
+        WeaveOptions options =
+                new WeaveOptions(includes, excludes, ruleFiles, tracking, failOnError, failOnWarning, state);
         ProjectInputs inputs = new ProjectInputs(
                 project.getBasedir().toPath(),
                 directories.from(),

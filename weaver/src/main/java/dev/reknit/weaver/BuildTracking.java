@@ -4,6 +4,7 @@ import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.io.File;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class BuildTracking implements TrackingDecisions.Scope {
     private final Set<String> names = ConcurrentHashMap.newKeySet();
+
+    /** The class files to survey, once all names, and so the origins of all classes, are known. */
+    private final List<byte[]> added = new ArrayList<>();
+
     private final ClassIndex index;
     private final TrackingDecisions ownership;
     private final Weaver weaver;
@@ -39,9 +44,19 @@ final class BuildTracking implements TrackingDecisions.Scope {
      *
      * @param folder holds all compiled classes, including those that the engine skips; null if it skips none
      */
-    BuildTracking(ClassIndex index, @Nullable Path folder) {
+    BuildTracking(ClassIndex.ClassFiles files, @Nullable Path folder) {
         this.folder = folder;
-        this.index = index;
+        this.index = new ClassIndex(new ClassIndex.ClassFiles() {
+            @Override
+            public byte @Nullable [] read(String name) {
+                return files.read(name);
+            }
+
+            @Override
+            public Origin origin(String name) {
+                return names.contains(name) ? Origin.OWN : Origin.DEPENDENCY;
+            }
+        });
         this.ownership = new TrackingDecisions(index, this);
         this.weaver = Weaver.standard().with(ownership);
         this.survey = weaver.survey(index);
@@ -61,7 +76,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
     synchronized void add(String name, byte[] classFile) {
         names.add(name);
         if (survey != null) {
-            survey.add(classFile);
+            added.add(classFile);
         }
     }
 
@@ -117,6 +132,8 @@ final class BuildTracking implements TrackingDecisions.Scope {
         if (open != null) {
             Map<String, byte[]> skipped = folder == null ? Map.of() : skippedIn(folder);
             skipped.forEach(this::add);
+            added.forEach(open::add);
+            added.clear();
             open.finish();
             survey = null;
             firstSkipped = skipped.entrySet().stream()

@@ -77,7 +77,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     private synchronized BuildTracking tracking(ClassFileLocator classFiles) {
         BuildTracking known = tracking;
         if (known == null) {
-            known = new BuildTracking(index(classFiles), folder);
+            known = new BuildTracking(files(classFiles), folder);
             tracking = known;
         }
         return known;
@@ -87,8 +87,8 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         return tracking;
     }
 
-    private static ClassIndex index(ClassFileLocator classFiles) {
-        return new ClassIndex(name -> read(classFiles, name.replace('/', '.')));
+    private static ClassIndex.ClassFiles files(ClassFileLocator classFiles) {
+        return name -> read(classFiles, name.replace('/', '.'));
     }
 
     @Override
@@ -157,7 +157,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             return builder.adjustModule().require(missing.module(), Opcodes.ACC_SYNTHETIC);
         }
         BuildTracking tracking = tracking();
-        ClassIndex index = tracking == null ? index(classFiles) : tracking.index();
+        ClassIndex index = tracking == null ? new ClassIndex(files(classFiles)) : tracking.index();
         Weaver weaver = tracking == null ? Weaver.standard() : tracking.weaver();
         byte[] classFile = read(classFiles, type.getName());
         if (classFile == null) {

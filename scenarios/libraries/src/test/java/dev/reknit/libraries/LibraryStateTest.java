@@ -62,9 +62,7 @@ class LibraryStateTest {
 
         assertThat(errors).hasSize(7);
         assertThat(errors).anySatisfy(each -> assertThat(each).contains("org.shelves.Observed", "transient fields"));
-        assertThat(problems)
-                .anySatisfy(each ->
-                        assertThat(each).contains("WARNING", "com.acme.model.Address", "another module", "StateCodec"));
+        assertThat(problems).noneMatch(each -> each.contains("com.acme.model.Address"));
         assertThat(errors).anySatisfy(each -> assertThat(each).contains("Cached.prices", "is a cache", "@Ephemeral"));
         assertThat(errors)
                 .anySatisfy(each -> assertThat(each).contains("Threads.workers", "java.lang.Thread", "@Ephemeral"));

@@ -1,25 +1,73 @@
 package dev.reknit.weaver.model;
 
-import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
+import dev.reknit.weaver.model.Origin.Kind;
 
 /**
- * The classes that count as application code, rather than library code, for a durable class. They share its first two
- * package segments, such as {@code com.acme}, or its first three under common prefixes, as in {@code io.github.acme}
- * and {@code uk.co.acme}.
+ * The application of a class, as opposed to its libraries. It is defined by where the classes come from, and never by
+ * their names.
  *
- * @param prefix the common prefix of their internal names; empty for the unnamed package
+ * @param home the origin of the class
  */
-public record Application(String prefix) {
-
-    private static final String RUNTIME = "dev/reknit/runtime/";
+public record Application(ClassIndex index, Origin home) {
 
     /** Returns the application of the class with this internal name. */
-    public static Application of(String type) {
-        return new Application(CapturableTypes.packagesOf(type, '/'));
+    public static Application of(ClassIndex index, String type) {
+        return new Application(index, index.origin(type));
     }
 
-    /** Whether the class with this internal name belongs to the application. */
+    /**
+     * Returns whether the code of a class is analyzed as the application's. That holds for the modules of a project,
+     * class folders, the jar of the class itself, and woven classes.
+     */
     public boolean has(String type) {
-        return prefix.isEmpty() ? type.indexOf('/') < 0 : type.startsWith(prefix) && !type.startsWith(RUNTIME);
+        if (RawClassFile.isPlatform(type) || type.startsWith("[") || type.startsWith("dev/reknit/runtime/")) {
+            return false;
+        }
+        Origin origin = index.origin(type);
+        if (type.startsWith("dev/reknit/")) {
+            return origin.equals(home) && origin.kind() != Kind.BUNDLE; // The extensions are libraries.
+        }
+        return switch (origin.kind()) {
+            case OWN, MODULE, FOLDER -> true;
+            case JAR, BUNDLE -> (origin.equals(home) && !isKnownLibrary(type)) || isWoven(type);
+            case DEPENDENCY -> isWoven(type);
+        };
+    }
+
+    /**
+     * Returns whether a class of the state is woven wherever it occurs: it is woven already, is part of this build, or
+     * comes from the jar or folder of this application's class.
+     */
+    public boolean weaves(ClassModel type) {
+        Origin origin = index.origin(type.name());
+        return isWovenAsState(type)
+                || origin.kind() == Kind.OWN
+                || (origin.equals(home) && !origin.isOutOfReach() && !(origin.isJar() && needsForm(type)));
+    }
+
+    /**
+     * Returns whether saving a class field by field could lose contents that its serialized form has. Such a class in
+     * the application's jar stays unwoven, because the jar may bundle libraries.
+     */
+    private boolean needsForm(ClassModel type) {
+        return SerialForms.isDefined(type, index)
+                && index.withSuperclasses(type).stream()
+                        .anyMatch(each -> isKnownLibrary(each.name())
+                                || each.fields().stream().anyMatch(FieldModel::isTransient));
+    }
+
+    /** Returns whether a class is woven so that it logs its changes or can be saved, and not only for call policies. */
+    public static boolean isWovenAsState(ClassModel type) {
+        return type.field(Marks.COPIED).isPresent() || type.field(Marks.STATE).isPresent();
+    }
+
+    /** Returns whether a class belongs to one of the libraries whose data types the runtime supports by name. */
+    public static boolean isKnownLibrary(String type) {
+        return LibraryTypes.isKnown(type.replace('/', '.'));
+    }
+
+    private boolean isWoven(String type) {
+        return index.find(type).filter(ClassModel::isWoven).isPresent();
     }
 }

@@ -67,7 +67,11 @@ public final class CallGraph {
     public static Set<Use> reach(
             ClassIndex index, CodeUses code, ClassModel durable, Collection<Use> roots, Collection<String> state) {
         CallGraph graph = new CallGraph(
-                index, code, ofApplication(durable), type -> !isAnotherDurable(index, type, durable), MAX_METHODS);
+                index,
+                code,
+                ofApplication(index, durable),
+                type -> !isAnotherDurable(index, type, durable),
+                MAX_METHODS);
         graph.made(durable.name());
         state.forEach(graph::made);
         roots.forEach(graph::call);
@@ -103,18 +107,18 @@ public final class CallGraph {
      * Returns a test for the internal names of library classes: those outside the durable class's application, the
      * platform and Reknit.
      */
-    public static Predicate<String> ofLibraries(ClassModel durable) {
-        return ofApplication(durable).negate().and(CallGraph::isForeign);
+    public static Predicate<String> ofLibraries(ClassIndex index, ClassModel durable) {
+        return ofApplication(index, durable).negate().and(CallGraph::isForeign);
     }
 
     private static boolean isForeign(String type) {
         return !RawClassFile.isPlatform(type) && !type.startsWith("dev/reknit/") && !type.startsWith("[");
     }
 
-    private static Predicate<String> ofApplication(ClassModel durable) {
+    private static Predicate<String> ofApplication(ClassIndex index, ClassModel durable) {
         String outermost = Objects.requireNonNullElse(durable.nest().host(), durable.name());
-        Application application = Application.of(durable.name());
-        return type -> application.has(type) || type.equals(outermost) || type.startsWith(outermost + "$");
+        Application application = Application.of(index, durable.name());
+        return type -> type.equals(outermost) || type.startsWith(outermost + "$") || application.has(type);
     }
 
     /**

@@ -32,6 +32,7 @@ public final class ClassIndex {
     private final Map<String, Optional<ClassModel>> known = new ConcurrentHashMap<>();
     private final Map<String, List<ClassModel>> services = new ConcurrentHashMap<>();
     private final Map<String, Boolean> passOn = new ConcurrentHashMap<>();
+    private final Map<String, Origin> origins = new ConcurrentHashMap<>();
     private final Carriers carriers = new Carriers(this);
 
     /** A source of class files. */
@@ -54,6 +55,11 @@ public final class ClassIndex {
         default List<byte[]> resources(String path) {
             return List.of();
         }
+
+        /** Returns where a class comes from. By default, all classes are woven together. */
+        default Origin origin(String name) {
+            return Origin.OWN;
+        }
     }
 
     /** The class files that a class loader can see. */
@@ -70,6 +76,11 @@ public final class ClassIndex {
         @Override
         public List<byte[]> resources(String path) {
             return ClassIndex.resources(from, path);
+        }
+
+        @Override
+        public Origin origin(String name) {
+            return Origin.in(from, name);
         }
     }
 
@@ -110,6 +121,16 @@ public final class ClassIndex {
         if (found == null) {
             found = outline(name);
             known.put(name, found);
+        }
+        return found;
+    }
+
+    /** Returns where the class with an internal name comes from. */
+    public Origin origin(String name) {
+        Origin found = origins.get(name);
+        if (found == null) {
+            found = files.origin(name);
+            origins.put(name, found);
         }
         return found;
     }

@@ -23,6 +23,11 @@ public record FieldModel(
         return (access & Opcodes.ACC_STATIC) != 0;
     }
 
+    /** Whether it is a transient instance field that weaving has not added. */
+    public boolean isTransient() {
+        return !isStatic() && (access & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_TRANSIENT;
+    }
+
     /** Whether it is final. */
     public boolean isFinal() {
         return (access & Opcodes.ACC_FINAL) != 0;

@@ -1,16 +1,14 @@
 package dev.reknit.weaver.model;
 
-import java.util.function.Predicate;
-
 /** Recognizes classes with a custom serialized form, which the runtime uses to save library objects. */
 public final class SerialForms {
     private SerialForms() {}
 
     /** Returns whether a class in the state of a durable class has the serialized form of a library. */
     public static boolean isOfLibrary(ClassModel type, ClassModel durable, ClassIndex index) {
-        Predicate<String> isLibrary = CallGraph.ofLibraries(durable);
+        Application application = Application.of(index, durable.name());
         return index.withSuperclasses(type).stream()
-                .anyMatch(each -> isLibrary.test(each.name()) && isDefined(each, index));
+                .anyMatch(each -> isDefined(each, index) && !application.weaves(each));
     }
 
     /** Returns whether a class declares or inherits a custom serialized form. */

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.project;
 
 import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.Origin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,13 +38,32 @@ final class ClassPath implements Closeable {
         this.elements = elements.stream().distinct().filter(Files::exists).toList();
     }
 
-    /** Returns an index that is valid until {@link #close()}. The given files take precedence. */
-    ClassIndex index(Map<String, byte[]> own) {
+    /**
+     * Returns an index that is valid until {@link #close()}.
+     *
+     * @param own the class files of the module, which take precedence
+     * @param filter selects those of them that are woven
+     * @param modules the jars that are other modules of the project, as all directories are
+     */
+    ClassIndex index(Map<String, byte[]> own, ClassFilter filter, List<Path> modules) {
+        List<Path> jars = modules.stream().map(ClassPath::absolute).toList();
+        List<Path> project = elements.stream()
+                .filter(each -> Files.isDirectory(each) || jars.contains(absolute(each)))
+                .toList();
         return new ClassIndex(new ClassIndex.ClassFiles() {
             @Override
             public byte @Nullable [] read(String name) {
                 byte[] classFile = own.get(name + CLASS);
                 return classFile != null ? classFile : find(name).orElse(null);
+            }
+
+            @Override
+            public Origin origin(String name) {
+                String file = name + CLASS;
+                if (own.containsKey(file)) {
+                    return filter.matches(file) ? Origin.OWN : Origin.MODULE;
+                }
+                return project.stream().anyMatch(each -> contains(each, file)) ? Origin.MODULE : Origin.DEPENDENCY;
             }
 
             @Override
@@ -55,6 +75,20 @@ final class ClassPath implements Closeable {
                 }
             }
         });
+    }
+
+    private static Path absolute(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
+    private boolean contains(Path element, String file) {
+        return Files.isDirectory(element)
+                ? Files.exists(element.resolve(file))
+                : jar(element).map(each -> each.getEntry(file)).isPresent();
+    }
+
+    private Optional<JarFile> jar(Path path) {
+        return open.computeIfAbsent(path, each -> open(each, Runtime.version()));
     }
 
     /** The class file of an internal name. */
@@ -141,7 +175,7 @@ final class ClassPath implements Closeable {
     }
 
     private Optional<byte[]> fromJar(Path path, String file) throws IOException {
-        Optional<JarFile> jar = open.computeIfAbsent(path, each -> open(each, Runtime.version()));
+        Optional<JarFile> jar = jar(path);
         ZipEntry entry = jar.map(each -> each.getEntry(file)).orElse(null);
         if (entry == null) {
             return Optional.empty();

@@ -50,8 +50,8 @@ public final class ProjectWeaver {
         WeaveOptions options = inputs.options();
         this.classes = classes;
         this.inputs = inputs;
-        this.index = classPath.index(classes);
         this.filter = new ClassFilter(options.includes(), options.excludes());
+        this.index = classPath.index(classes, filter, inputs.otherModules());
         this.configuration = ConfigurationFile.read(inputs.resources());
         this.rules = RuleSources.read(options.rules(), inputs.folder(), classPath);
         Weaver plain = Weaver.standard()
@@ -100,7 +100,14 @@ public final class ProjectWeaver {
                 survey.addExcluded(each.getValue());
             }
         }
-        if (checkpointed) {
+        boolean isState = inputs.options().state() && inputs.main();
+        if (isState) {
+            classes.keySet().stream()
+                    .filter(filter::matches)
+                    .map(FileTrees::internalName)
+                    .forEach(survey::addState);
+        }
+        if (checkpointed || isState) {
             survey.finish();
         }
     }
@@ -134,6 +141,12 @@ public final class ProjectWeaver {
         List<Problem> problems = new ArrayList<>(configuration.problems());
         problems.addAll(configuration.settings().unmatched(index));
         problems.addAll(rules.problems());
+        if (inputs.options().state() && !inputs.options().tracking()) {
+            problems.add(Problem.at(
+                    "state",
+                    Problem.Severity.ERROR,
+                    "needs tracking, which is switched off; remove one of the two settings"));
+        }
         if (inputs.main()) {
             problems.addAll(filter.unmatched());
             if (!rules.hasErrors()) {

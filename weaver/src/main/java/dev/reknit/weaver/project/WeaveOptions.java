@@ -10,6 +10,7 @@ import java.util.List;
  * @param excludes patterns of the classes to leave unchanged
  * @param rules rule files besides those in the project's folder and on the class path
  * @param tracking whether checkpointed state logs its changes
+ * @param state whether all main classes are woven as state, for the durable objects of other modules
  */
 public record WeaveOptions(
         List<String> includes,
@@ -17,4 +18,17 @@ public record WeaveOptions(
         List<Path> rules,
         boolean tracking,
         boolean failOnError,
-        boolean failOnWarning) {}
+        boolean failOnWarning,
+        boolean state) {
+
+    /** Creates the settings of a module that is not woven as state. */
+    public WeaveOptions(
+            List<String> includes,
+            List<String> excludes,
+            List<Path> rules,
+            boolean tracking,
+            boolean failOnError,
+            boolean failOnWarning) {
+        this(includes, excludes, rules, tracking, failOnError, failOnWarning, false);
+    }
+}

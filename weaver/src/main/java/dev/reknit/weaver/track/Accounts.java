@@ -1,9 +1,12 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.state.State;
+import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.report.StateField;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +58,16 @@ final class Accounts {
 
     String whyNotSaved(ClassModel type) {
         TrackingDecisions.Failure failure = decisions.failure(type.name());
+        for (ClassModel each : index.withSuperclasses(type)) {
+            if (failure == null
+                    && each != type
+                    && index.origin(each.name()).kind() == Origin.Kind.MODULE
+                    && !Names.isSaveable(each)
+                    && each.fields().stream().anyMatch(State::has)) {
+                return "its superclass " + each.binaryName() + " is excluded or in another module, and is not woven; "
+                        + UnwovenClasses.WEAVE_MODULE;
+            }
+        }
         return failure != null
                 ? "it " + failure.why()
                 : "it, or a class nested with it or above it, was loaded before that was known, is excluded, or was woven"

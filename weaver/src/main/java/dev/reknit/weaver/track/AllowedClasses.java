@@ -21,25 +21,35 @@ import java.util.TreeSet;
 final class AllowedClasses {
     private final ClassIndex index;
     private final Subtypes subtypes;
+    private final boolean onlyExposed;
     private final Set<String> names = new TreeSet<>();
     private final Set<String> seen = new HashSet<>();
     private final Deque<String> ahead = new ArrayDeque<>();
 
-    private AllowedClasses(ClassIndex index, Subtypes subtypes) {
+    private AllowedClasses(ClassIndex index, Subtypes subtypes, boolean onlyExposed) {
+        this.onlyExposed = onlyExposed;
         this.index = index;
         this.subtypes = subtypes;
     }
 
     /** The binary names, separated by commas. */
     static String of(ClassModel type, List<MethodModel> journaled, ClassIndex index, Subtypes subtypes) {
-        AllowedClasses allowed = new AllowedClasses(index, subtypes);
+        AllowedClasses allowed = new AllowedClasses(index, subtypes, false);
         allowed.add(StateTypes.of(type, journaled, index));
         allowed.follow();
         return String.join(",", allowed.names);
     }
 
+    /** Returns the binary names of the classes, and superclasses, that are not internal to the serialized form of a library. */
+    static Set<String> exposed(ClassModel type, List<MethodModel> journaled, ClassIndex index, Subtypes subtypes) {
+        AllowedClasses allowed = new AllowedClasses(index, subtypes, true);
+        allowed.add(StateTypes.of(type, journaled, index));
+        allowed.follow();
+        return allowed.names;
+    }
+
     private void add(StateTypes types) {
-        add(types.declared());
+        add(onlyExposed ? types.exposed() : types.declared());
         add(types.enums());
     }
 

@@ -45,7 +45,7 @@ final class GeneratedFields {
         this.type = type;
         this.index = index;
         this.code = new CodeUses(index);
-        this.isLibrary = CallGraph.ofLibraries(type);
+        this.isLibrary = CallGraph.ofLibraries(index, type);
     }
 
     /** Returns the names of the saved final fields of a class that are initialized from a clock or a random source. */

@@ -2,7 +2,7 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
-import dev.reknit.weaver.model.Application;
+import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -12,6 +12,7 @@ import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MemberReference;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the classes outside the state that journaled methods may use and that read the time, random values, or the
  * default locale or time zone, such as an {@code Ids.next()} or the factory of a record. They are
  * {@linkplain HelperRewriter rewritten} to read these through the journal. For time and randomness, all classes of the
- * {@link Application} are covered, since no analysis knows every implementation of an interface. For the locale and
+ * module, of the same jar and of class folders are covered, since no analysis knows every implementation of an interface. For the locale and
  * zone, which nearly every class reads through {@code String.format}, only the classes that the {@link CallGraph}
  * reaches are covered. Thread-safe.
  */
@@ -38,8 +39,8 @@ final class Helpers {
     private final TrackingDecisions.Scope scope;
     private final Decisions decisions;
 
-    /** The applications that have journaled methods. */
-    private final Set<Application> applications = new CopyOnWriteArraySet<>();
+    /** The origins of the classes that have journaled methods. */
+    private final Set<Origin> origins = new CopyOnWriteArraySet<>();
 
     Helpers(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
         this.index = index;
@@ -58,7 +59,7 @@ final class Helpers {
         if (roots.isEmpty()) {
             return List.of();
         }
-        applications.add(Application.of(durable.name()));
+        origins.add(index.origin(durable.name()));
         CodeUses code = new CodeUses(index);
         List<String> made = Stream.of(state.get().replace('.', '/').split(",")).toList();
         Map<String, Problem> problems = new LinkedHashMap<>();
@@ -80,28 +81,42 @@ final class Helpers {
      * scheduled. Returns quickly if no method is journaled.
      */
     boolean offer(byte[] classFile) {
-        ConstantPool pool =
-                applications.isEmpty() ? null : ConstantPool.of(classFile).orElse(null);
-        String name = pool == null ? null : pool.name();
-        if (pool == null || name == null || !isOfApplication(name) || !scope.covers(name) || isRewritten(classFile)) {
-            return false;
-        }
-        for (MemberReference each : pool.methods()) {
+        String name = origins.isEmpty() || !readsInputs(classFile)
+                ? null
+                : ConstantPool.of(classFile).map(ConstantPool::name).orElse(null);
+        return name != null
+                && scope.covers(name)
+                && isCovered(name)
+                && !isRewritten(classFile)
+                && decisions.record(name);
+    }
+
+    /** Covers the classes of a module that is woven as state, since journaled methods of other modules call them. */
+    void addOwnModule() {
+        origins.add(Origin.OWN);
+    }
+
+    /** Returns whether a class reads the time or random values. */
+    static boolean readsInputs(byte[] classFile) {
+        for (MemberReference each :
+                ConstantPool.of(classFile).map(ConstantPool::methods).orElse(List.of())) {
             Use call = new Use(false, each.owner(), each.name(), each.descriptor());
             if (RecordedCalls.replaces(call) && !RecordedCalls.isOfRegion(call)) {
-                return decisions.record(name);
+                return true;
             }
         }
         return false;
     }
 
-    private boolean isOfApplication(String name) {
-        for (Application each : applications) {
-            if (each.has(name)) {
-                return true;
-            }
-        }
-        return false;
+    /** In a jar that bundles libraries, only the classes that journaled methods reach are rewritten. */
+    private boolean isCovered(String name) {
+        Origin origin = index.origin(name);
+        return switch (origin.kind()) {
+            case OWN -> true;
+            case FOLDER -> origins.contains(origin) || !name.startsWith("dev/reknit/");
+            case JAR -> origins.contains(origin);
+            case MODULE, DEPENDENCY, BUNDLE -> false;
+        };
     }
 
     private static boolean isRewritten(byte[] classFile) {
@@ -110,7 +125,7 @@ final class Helpers {
 
     /** Describes the findings so far, in a deterministic form. */
     List<String> found() {
-        return Stream.concat(applications.stream().map(Application::prefix), decisions.helpers().stream())
+        return Stream.concat(origins.stream().map(Origin::toString), decisions.helpers().stream())
                 .map(each -> "helper " + each)
                 .toList();
     }
@@ -148,7 +163,7 @@ final class Helpers {
         if (!scope.covers(helper)
                 || !scope.isOwn(helper, durable.name())
                 || index.find(helper).filter(ClassModel::isWoven).isPresent()) {
-            return "is not woven together with this class; move it here";
+            return "is not woven together with this class; " + UnwovenClasses.WEAVE_MODULE + ", move it here";
         }
         return decisions.record(helper) ? null : "was loaded before this class; have this one loaded first";
     }

@@ -1,44 +1,38 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.check.state.LibraryTransients;
-import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateTypes;
+import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
-import dev.reknit.weaver.model.Marks;
-import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Decides which classes of a state belong to a library. They are not woven, so the runtime treats them alike under the
+ * Decides which classes of a state belong to a library or to another module. They are not woven, so the runtime treats them alike under the
  * agent and after a build. Safe for use by several threads.
  */
 final class LibraryClasses {
     private final ClassIndex index;
     private final TrackingDecisions.Scope scope;
-    private final Set<String> seen = ConcurrentHashMap.newKeySet();
-    private final Set<String> packages = ConcurrentHashMap.newKeySet();
-    private final Set<String> origins = ConcurrentHashMap.newKeySet();
+    private final Set<Application> applications = ConcurrentHashMap.newKeySet();
+
+    /** The answers of {@link #needsWeaving}. */
+    private final Map<String, Boolean> needy = new ConcurrentHashMap<>();
 
     LibraryClasses(ClassIndex index, TrackingDecisions.Scope scope) {
         this.index = index;
         this.scope = scope;
     }
 
-    /**
-     * Registers the packages, and the jar or folder, of a class with state or steps as belonging to the application.
-     */
+    /** Registers the jar or folder of a class with state or steps as belonging to the application. */
     void addApplication(String name) {
-        if (seen.add(name)) {
-            packages.add(Application.of(name).prefix());
-            origins.add(scope.location(name));
-        }
+        applications.add(Application.of(index, name));
     }
 
     /**
@@ -47,7 +41,7 @@ final class LibraryClasses {
      */
     boolean contains(String name) {
         ClassModel type = index.find(name).orElse(null);
-        if (type == null || type.isWoven()) {
+        if (type == null || Application.isWovenAsState(type)) {
             return false;
         }
         for (ClassModel each : index.withSuperclasses(type)) {
@@ -68,42 +62,38 @@ final class LibraryClasses {
     }
 
     private boolean isForeign(ClassModel type) {
-        if (type.isWoven() || type.name().startsWith("dev/reknit/")) {
+        Origin origin = index.origin(type.name());
+        if (Application.isWovenAsState(type)
+                || origin.kind() == Origin.Kind.OWN
+                || type.name().startsWith("dev/reknit/")) {
             return false;
         }
-        for (String each : packages) {
-            if (new Application(each).has(type.name())) {
-                return false;
-            }
+        Application home = new Application(index, origin);
+        return applications.contains(home) ? !home.weaves(type) : origin.isOutOfReach() || !needsWeaving(type);
+    }
+
+    private boolean needsWeaving(ClassModel type) {
+        Boolean known = needy.get(type.name());
+        if (known == null) {
+            known = !type.isWoven() && (UnwovenClasses.needWeaving(type, index) || needsRecording(type));
+            needy.put(type.name(), known);
         }
-        String origin = scope.location(type.name());
-        if (origins.contains(origin)) {
-            // A class from the application's own jar may still be a library class, because the jar may bundle
-            // libraries.
-            return origin.startsWith("jar:") && SerialForms.isDefined(type, index);
-        }
-        return !needsWeaving(type);
+        return known && scope.covers(type.name());
     }
 
     /**
-     * Returns whether a class must be woven to be saved correctly. Only woven code honours Reknit's annotations, and
-     * treats transient fields as in application classes.
+     * Returns whether a class reads the time or random values, which only woven code records for replay, and weaving it
+     * leaves the stored bytes of its nest as they are.
      */
-    private boolean needsWeaving(ClassModel type) {
-        byte[] classFile =
-                scope.covers(type.name()) && !SerialForms.isDefined(type, index) ? index.read(type.name()) : null;
-        if (classFile == null) {
-            return false;
-        }
-        for (FieldModel each : type.fields()) {
-            if ((each.access() & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_STATIC)) == Opcodes.ACC_TRANSIENT
-                    && !State.isData(each)) {
-                return true;
-            }
-        }
-        return new RawClassFile(classFile).hasTextBeginning(Marks.PACKAGE)
-                || LibraryTransients.needInitializers(type, index)
-                || LibraryTransients.areDerived(type, index);
+    private boolean needsRecording(ClassModel type) {
+        byte[] classFile = Application.isKnownLibrary(type.name()) ? null : index.read(type.name());
+        NestMembers nest =
+                classFile != null && Helpers.readsInputs(classFile) ? NestMembers.of(type, classFile, index) : null;
+        return nest != null
+                && nest.members().values().stream()
+                        .flatMap(each -> index.withSuperclasses(each.type()).stream())
+                        .noneMatch(each -> SerialForms.isDefined(each, index)
+                                || each.fields().stream().anyMatch(FieldModel::isTransient));
     }
 
     /**

@@ -2,12 +2,12 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.weaver.check.Problem.Severity;
-import dev.reknit.weaver.check.state.LibraryTransients;
-import dev.reknit.weaver.model.Application;
+import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.track.TrackingDecisions.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,15 +23,10 @@ import net.bytebuddy.jar.asm.Opcodes;
  * not made saveable.
  *
  * @param passed tests, by internal name, whether a weavable class was left unwoven
- * @param unreachable tests whether a class belongs to no library, yet is out of this weaver's reach
- * @param library tests whether a class belongs to a library, and redo records have to restore it
+ * @param library tests whether a class belongs to a library or to another module, and is not woven
  */
-record Outdated(
-        ClassIndex index,
-        ClassModel type,
-        Predicate<String> passed,
-        Predicate<String> unreachable,
-        Predicate<String> library) {
+record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Predicate<String> library) {
+
     private static final int NOT_MADE_SO =
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ABSTRACT | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD;
 
@@ -47,19 +42,6 @@ record Outdated(
                 ClassModel part = index.find(each.replace('.', '/')).orElse(null);
                 if (part != null && isUnsaved(part)) {
                     found.add(failure("has state of type " + each + ", which was " + whatWasDone(part)));
-                } else if (part != null && isOutOfReach(part)) {
-                    // Only a warning: saving works if the field holds null or a woven subclass, or if a later module
-                    // provides a codec.
-                    found.add(
-                            new Failure(
-                                    Severity.WARNING,
-                                    "has state of type " + each
-                                            + ", which is in the application's packages, but excluded from weaving or in another module, so a call that stores one throws; weave it together with this class, make it a record, provide a StateCodec for it, or mark the field @Ephemeral"));
-                } else if (part != null && losesTransients(part)) {
-                    found.add(
-                            failure(
-                                    "has state of type " + each
-                                            + ", whose transient fields recovery would neither restore nor initialize; provide a StateCodec for it, or mark the field @Ephemeral"));
                 }
             }
             return found;
@@ -68,6 +50,7 @@ record Outdated(
         if (known instanceof String names) {
             Set<String> missing = new TreeSet<>(List.of(stored.split(",")));
             missing.removeAll(Set.of(names.split(",")));
+            missing.removeIf(each -> library.test(each.replace('.', '/')));
             for (String each : missing) {
                 found.add(failure("was woven before " + each
                         + " existed, which its state may contain now; compile it again, as mvn clean does"));
@@ -76,26 +59,49 @@ record Outdated(
         return found;
     }
 
+    /**
+     * Returns the problems of the unwoven classes in a state that redo records have to restore.
+     *
+     * @param stored binary names
+     */
+    List<Failure> unwoven(Set<String> stored) {
+        List<Failure> found = new ArrayList<>();
+        for (String each : stored) {
+            ClassModel part = index.find(each.replace('.', '/')).orElse(null);
+            if (part == null
+                    || (part.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) != 0
+                    || !library.test(part.name())) {
+                continue;
+            }
+            String failure = UnwovenClasses.failure(part, index);
+            if (failure != null) {
+                found.add(failure("has state of type " + each + ", which is not woven, and " + failure
+                        + "; provide a StateCodec for it"
+                        + (isOfModule(part) ? ", or " + UnwovenClasses.WEAVE_MODULE : "")));
+            } else if (isOfModule(part) && UnwovenClasses.differsUnderAgent(part, index)) {
+                found.add(new Failure(
+                        Severity.WARNING,
+                        "has state of type " + each
+                                + ", which is not woven, so its transient fields are saved, although they seem to hold no data; mark them @Ephemeral, or "
+                                + UnwovenClasses.WEAVE_MODULE));
+            }
+        }
+        return found.isEmpty()
+                        || mayHoldBeans()
+                        || !index.services(StateCodec.class.getName()).isEmpty()
+                ? List.of()
+                : found;
+    }
+
+    private boolean isOfModule(ClassModel part) {
+        return index.origin(part.name()).kind() == Origin.Kind.MODULE;
+    }
+
     private boolean isUnsaved(ClassModel part) {
-        return (part.access() & NOT_MADE_SO) == 0
-                && (part.isWoven() ? !Names.isSaveable(part) : passed.test(part.name()));
-    }
-
-    private boolean isOutOfReach(ClassModel part) {
-        return (part.access() & NOT_MADE_SO) == 0
-                && !part.isWoven()
-                && Application.of(type.name()).has(part.name())
-                && unreachable.test(part.name())
-                && index.annotation(part, "Ldev/reknit/Checkpointed;").isEmpty()
-                && index.services(StateCodec.class.getName()).isEmpty()
-                && !mayHoldBeans();
-    }
-
-    private boolean losesTransients(ClassModel part) {
-        return library.test(part.name())
-                && LibraryTransients.needInitializers(part, index)
-                && index.services(StateCodec.class.getName()).isEmpty()
-                && !mayHoldBeans();
+        if ((part.access() & NOT_MADE_SO) != 0) {
+            return false;
+        }
+        return part.isWoven() ? !Names.isSaveable(part) && !library.test(part.name()) : passed.test(part.name());
     }
 
     /**
@@ -114,10 +120,13 @@ record Outdated(
                                         .isPresent());
     }
 
-    private static String whatWasDone(ClassModel part) {
+    private String whatWasDone(ClassModel part) {
+        if (part.isWoven() && index.origin(part.name()).isOutOfReach()) {
+            return "woven for rollback only; set state = true for the plugin in its module";
+        }
         return part.isWoven()
                 ? "woven before that was known; compile that again, as mvn clean does"
-                : "loaded before that was known, so that its objects can be saved by a StateCodec only; have this class"
+                : "loaded before that was known, so that it is not woven; have this class"
                         + " loaded first, or weave both at build time";
     }
 

@@ -98,20 +98,20 @@ final class Saving {
         Predicate<String> passed = each -> scope.covers(each)
                 && decisions.hasPassed(each)
                 && !types.libraries().contains(each);
-        Predicate<String> unreachable =
-                each -> logsEffects && !scope.covers(each) && !types.libraries().contains(each);
+
         SavedClass known = nest == null ? null : nest.saved().get(type.name());
         List<MethodModel> methods = new ArrayList<>(Roots.withArguments(plans.checkpointed(type, classFile)));
         if (logsEffects) {
             methods.removeIf(Roots::isJournaledWithoutArguments);
         }
-        return new Outdated(
-                        index,
-                        type,
-                        passed,
-                        unreachable,
-                        each -> logsEffects && types.libraries().contains(each))
-                .find(known != null && known.classes() != null, AllowedClasses.of(type, methods, index, subtypes));
+        boolean isWovenNow = known != null && known.classes() != null;
+        Outdated outdated = new Outdated(index, type, passed, types.libraries()::contains);
+        List<TrackingDecisions.Failure> found =
+                outdated.find(isWovenNow, AllowedClasses.of(type, methods, index, subtypes));
+        if (isWovenNow && logsEffects) {
+            found.addAll(outdated.unwoven(AllowedClasses.exposed(type, methods, index, subtypes)));
+        }
+        return found;
     }
 
     /** Makes the arguments and results of the workflows and steps of a class saveable. */

@@ -61,6 +61,16 @@ public final class Survey {
         return mayBeCheckpointed.test(classFile) && addIfCheckpointed(classFile);
     }
 
+    /** Makes an added class saveable, although no durable class of this build may refer to it. */
+    public void addState(String name) {
+        saving.helpers().addOwnModule();
+        index.find(name).ifPresent(type -> {
+            StateTypes state = StateTypes.of(type, index);
+            types.add(state);
+            saving.types().add(state);
+        });
+    }
+
     /** Adds a class that will not be woven, but may write fields of classes that will. */
     public void addExcluded(byte[] classFile) {
         ConstantPool.of(classFile).ifPresent(pool -> {

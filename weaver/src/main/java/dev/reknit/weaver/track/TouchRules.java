@@ -1,11 +1,11 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -234,8 +234,10 @@ final class TouchRules {
     }
 
     private boolean hasStaticState(String owner) {
-        ClassModel callee =
-                Application.of(type.name()).has(owner) ? index.find(owner).orElse(null) : null;
+        boolean isKnown = RawClassFile.isPlatform(owner)
+                || owner.startsWith("dev/reknit/runtime/")
+                || InjectedFields.startsWithAny(owner, COLLECTION_LIBRARIES);
+        ClassModel callee = isKnown ? null : index.find(owner).orElse(null);
         if (callee == null || (callee.access() & Opcodes.ACC_ENUM) != 0) {
             return false;
         }

@@ -71,11 +71,6 @@ public final class TrackingDecisions {
             return false;
         }
 
-        /** Identifies the jar or folder of a class. Under the agent, the location of a jar begins with {@code jar:}. */
-        default String location(String name) {
-            return covers(name) ? "" : "elsewhere";
-        }
-
         /**
          * Returns the lowest Java version that the classes will run on, if it is known to be higher than their class
          * file version.

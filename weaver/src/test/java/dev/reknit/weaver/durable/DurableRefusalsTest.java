@@ -187,7 +187,7 @@ class DurableRefusalsTest {
 
         assertThat(errors(weaver.weave(bytes(SeparateOwner.class), INDEX)))
                 .containsExactly("has state of type " + Separate.Part.class.getName()
-                        + ", which was loaded before that was known, so that its objects can be saved by a StateCodec only;"
+                        + ", which was loaded before that was known, so that it is not woven;"
                         + " have this class loaded first, or weave both at build time");
     }
 

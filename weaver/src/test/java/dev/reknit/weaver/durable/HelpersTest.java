@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.Weaving;
 import dev.reknit.weaver.check.Problem;
-import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.track.Survey;
@@ -13,8 +12,6 @@ import dev.reknit.weaver.track.TrackingDecisions;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A class beside the state that a journaled method calls asks the journal for the time, or it is told why not. */
 class HelpersTest {
@@ -39,19 +36,6 @@ class HelpersTest {
         assertThat(problems(weaver)).isEmpty();
 
         assertThat(asksJournal(weaver.weave(record, index))).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "com/acme/shop/Cart, com/acme/util/Ids, com/other/Ids",
-        "io/github/ann/Cart, io/github/ann/util/Ids, io/github/bob/Ids",
-        "uk/co/acme/Cart, uk/co/acme/Ids, uk/co/other/Ids",
-        "shop/Cart, shop/util/Ids, shopping/Ids",
-        "Cart, Ids, com/acme/Ids"
-    })
-    void application_isToldFromLibrariesByItsPackages(String durable, String own, String library) {
-        assertThat(Application.of(durable).has(own)).isTrue();
-        assertThat(Application.of(durable).has(library)).isFalse();
     }
 
     @Test

@@ -38,7 +38,9 @@ class ClassPathTest {
     @Test
     void classesOfTheJdk_areFound() throws IOException {
         try (ClassPath classPath = new ClassPath(List.of())) {
-            assertThat(classPath.index(Map.of()).isSubtype("java/util/ArrayList", "java/util/List"))
+            assertThat(classPath
+                            .index(Map.of(), new ClassFilter(List.of(), List.of()), List.of())
+                            .isSubtype("java/util/ArrayList", "java/util/List"))
                     .contains(true);
         }
     }

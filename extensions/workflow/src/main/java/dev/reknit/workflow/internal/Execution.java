@@ -286,11 +286,7 @@ final class Execution {
         }
         compensate();
         String reason = failure.getClass().getName();
-        finish(
-                RunState.FAILED,
-                reason,
-                failure,
-                Failures.encode(failure, workflow.values, workflow.method.getDeclaringClass()));
+        finish(RunState.FAILED, reason, failure, Failures.encode(failure, workflow.values));
         if (background) {
             engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
         }

@@ -5,7 +5,6 @@ import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.types.Instances;
-import dev.reknit.runtime.state.CapturableTypes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -44,9 +43,6 @@ final class FailureWriter {
 
     private final Values ofStep;
 
-    /** The top-level packages of the step. */
-    private final String application;
-
     /** The objects between the exception and the current value. A reference to one of them becomes null. */
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -55,15 +51,14 @@ final class FailureWriter {
     private int bytesLeft = MAX_BYTES;
     private int traceBytesLeft = MAX_TRACE_BYTES;
 
-    private FailureWriter(Values ofStep, Class<?> owner) {
-        application = CapturableTypes.packagesOf(owner.getName(), '.');
+    private FailureWriter(Values ofStep) {
         this.ofStep = ofStep;
         values = ofStep;
     }
 
-    /** Returns the tree of an exception that a step or workflow of the class {@code owner} has thrown. */
-    static Object tree(Throwable failure, Values values, Class<?> owner) {
-        return Objects.requireNonNull(new FailureWriter(values, owner).node(failure, Object.class, Set.of()));
+    /** Returns the tree of an exception that a step or workflow has thrown. */
+    static Object tree(Throwable failure, Values values) {
+        return Objects.requireNonNull(new FailureWriter(values).node(failure, Object.class, Set.of()));
     }
 
     /** Returns the node for a value that a variable of the given type holds; null if the value is left out. */
@@ -170,22 +165,15 @@ final class FailureWriter {
     }
 
     /**
-     * Rejects the objects that durable state would save as those of a library, but that must be taken apart. An unwoven
-     * class of the application counts as a library only until a checkpointed class is loaded, so another process might not
-     * read it. And durable state saves transient fields if the class is not serializable, and otherwise drops even the
-     * parts of the message.
+     * Rejects the objects that durable state would save as those of a library, but that must be taken apart. Durable
+     * state saves transient fields if the class is not serializable, and otherwise drops even the parts of the message.
      */
     private Object checkLibraryObject(Object object) {
         boolean isPlain =
                 !(object instanceof Collection<?> || object instanceof Map<?, ?> || object instanceof Saveable)
                         && !object.getClass().isArray()
                         && StateTypes.codecOf(object.getClass()) == null;
-        if (isPlain
-                && !(object instanceof Record)
-                && CapturableTypes.isLibrary(object.getClass())
-                && CapturableTypes.packagesOf(object.getClass().getName(), '.').equals(application)) {
-            throw new IllegalArgumentException("a class of the application that is not woven");
-        }
+
         for (Field each : isPlain ? FailureParts.fields(object.getClass()).values() : List.<Field>of()) {
             Object value = Modifier.isTransient(each.getModifiers()) ? Instances.get(each, object) : null;
             if (value != null && (!(object instanceof Serializable) || isInMessage(value))) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
     private Failures() {}
 
-    static byte[] encode(Throwable failure, Values values, Class<?> owner) {
-        return FailureReport.of(failure, true).encode(Values.PLAIN.encode(FailureWriter.tree(failure, values, owner)));
+    static byte[] encode(Throwable failure, Values values) {
+        return FailureReport.of(failure, true).encode(Values.PLAIN.encode(FailureWriter.tree(failure, values)));
     }
 
     /**

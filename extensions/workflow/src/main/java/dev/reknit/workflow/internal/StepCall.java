@@ -289,10 +289,7 @@ final class StepCall implements DurableAttempts {
                 if (position < 0) {
                     throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
                 }
-                outcome = execution.append(record(
-                        Kind.FAILURE,
-                        failure,
-                        Failures.encode(failure, operation.values, operation.method.getDeclaringClass())));
+                outcome = execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
             }
             if (!fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.warned.add(operation)) {
                 Environment.current()

@@ -9,7 +9,7 @@ public final class FailureCodec {
 
     /** Records an exception with the classes of one deployment, and restores it with those of another. */
     public static Throwable copy(Throwable failure, ClassLoader writer, ClassLoader reader) {
-        byte[] payload = Failures.encode(failure, new Values(writer, Stream.empty()), failure.getClass());
+        byte[] payload = Failures.encode(failure, new Values(writer, Stream.empty()));
         return Failures.decode(payload, 0, new Values(reader, Stream.empty()), null);
     }
 

@@ -4,10 +4,14 @@ import dev.reknit.AfterRecovery;
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.types.ElementTypes;
+import dev.reknit.runtime.encoding.types.FieldsSerializer;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.ResolvedType;
+import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.TypeArguments;
 import dev.reknit.runtime.encoding.types.Variable;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.CapturableTypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -33,6 +37,16 @@ public final class Settling {
         }
     };
 
+    /** Whether a class is saved field by field without being woven. The supported libraries need no such step. */
+    private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return CapturableTypes.hasLibraryState(type)
+                    && !LibraryTypes.isKnown(type)
+                    && Serializers.of(type) instanceof FieldsSerializer;
+        }
+    };
+
     private record Declared(Field field, Variable variable, ResolvedType type) {
         Declared(Field field, ResolvedType type) {
             this(field, Variable.of(field), type);
@@ -49,7 +63,7 @@ public final class Settling {
         for (Class<?> each = type; hasSavedFields(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if (isUnsavedNumber(field)) {
+                if (isUnsavedNumber(field) && FieldsSerializer.isDropped(field, type)) {
                     field.setAccessible(true);
                     numbers.add(field);
                 }
@@ -71,7 +85,13 @@ public final class Settling {
 
     @Internal
     public static boolean hasSavedFields(@Nullable Class<?> type) {
-        return type != null && (type.isRecord() || Saveable.class.isAssignableFrom(type));
+        return type != null && (type.isRecord() || Saveable.class.isAssignableFrom(type) || UNWOVEN.get(type));
+    }
+
+    /** Returns whether an object needs this step. */
+    @Internal
+    public static boolean concerns(Object object) {
+        return object instanceof Saveable || object instanceof Record || UNWOVEN.get(object.getClass());
     }
 
     @Internal

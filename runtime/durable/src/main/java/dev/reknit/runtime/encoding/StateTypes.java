@@ -20,6 +20,7 @@ import dev.reknit.runtime.encoding.types.LibraryEntrySerializer;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.OwnerSerializer;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.internal.Internal;
@@ -109,7 +110,7 @@ public final class StateTypes {
      * through their fields.
      */
     public static StateTypes ofDurable(Class<?> root, Collection<String> names) {
-        CapturableTypes.addApplication(root);
+
         StateTypes types = of(root.getClassLoader(), names);
         return new StateTypes(types.loader, types.owners, types.declared, types.byName, root);
     }
@@ -165,7 +166,10 @@ public final class StateTypes {
                 && CapturableTypes.hasLibraryState(type)) {
             today = LibraryTypes.serializer(type); // The value was saved before its class had a codec.
         }
-        boolean isLibrary = today instanceof FormSerializer || today instanceof FieldsSerializer;
+        // A class may have been saved through its serialized form before it was woven.
+        boolean isLibrary = today instanceof FormSerializer
+                || today instanceof FieldsSerializer
+                || (today instanceof SaveableSerializer && Form.of(descriptor) != null);
         return checked(isLibrary ? LibraryTypes.stored(today, descriptor) : today, descriptor);
     }
 

@@ -63,20 +63,7 @@ public final class CapturableTypes {
         return TypeRules.find(type) == null;
     }
 
-    /** Counts the top-level packages of a durable class as the application's, and not as a library's. */
-    public static void addApplication(Class<?> type) {
-        Libraries.addApplication(type);
-    }
-
-    /** Returns the prefix that the names of an application's classes share, such as {@code com.acme.}. */
-    public static String packagesOf(String name, char separator) {
-        return Libraries.packagesOf(name, separator);
-    }
-
-    /**
-     * Returns whether a class is neither woven nor in the application's packages, so that its transient fields are
-     * state.
-     */
+    /** Returns whether a class is not woven as state, so that its transient fields may hold data. */
     public static boolean isLibrary(Class<?> type) {
         return Libraries.isLibrary(type);
     }

@@ -23,7 +23,6 @@ final class CaptureLayouts {
      */
     CaptureLayouts(MethodHandles.Lookup woven) {
         this.woven = woven;
-        Libraries.addApplication(woven.lookupClass());
     }
 
     private static ClassValue<CaptureLayout> remember(Function<Class<?>, CaptureLayout> how) {
@@ -88,7 +87,8 @@ final class CaptureLayouts {
                     .toList();
             extended |= !logged.woven();
             List<Field> transients = Arrays.stream(each.getDeclaredFields())
-                    .filter(field -> Libraries.isTransientState(field, type))
+                    .filter(field -> Libraries.isTransientState(field, type)
+                            && !Libraries.isCompiledWith(field.getDeclaringClass(), woven.lookupClass()))
                     .toList();
             try {
                 if (!fields.isEmpty()) {

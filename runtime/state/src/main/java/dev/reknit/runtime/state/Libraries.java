@@ -6,11 +6,10 @@ import java.io.Externalizable;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.security.CodeSource;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,31 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Distinguishes the classes of libraries from those of the application. In the application, {@code transient} excludes
  * a field from the state. A library uses it for contents that its serialized form writes by other means.
  *
- * <p>A class belongs to a library if it is not woven, and lies outside the {@linkplain #packagesOf top-level packages}
- * of every checkpointed class. Thread-safe.
+ * <p>A class belongs to the application if it is woven as state, and otherwise to a library. Thread-safe.
  */
 final class Libraries {
-    /**
-     * The second segments of package names that many organizations share, such as {@code github} in
-     * {@code io.github.acme}.
-     */
-    private static final Set<String> SHARED = Set.of(
-            "ac",
-            "apache",
-            "bitbucket",
-            "co",
-            "com",
-            "eclipse",
-            "edu",
-            "github",
-            "gitlab",
-            "google",
-            "gov",
-            "net",
-            "org",
-            "reknit");
-
-    private static final Set<String> APPLICATIONS = ConcurrentHashMap.newKeySet();
+    /** The constant that the weaver adds to a class whose objects can be saved. */
+    private static final String SAVED = "reknit$state";
 
     private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
         @Override
@@ -78,36 +57,29 @@ final class Libraries {
 
     private Libraries() {}
 
-    /** Registers the top-level packages of a checkpointed class as belonging to the application. */
-    static void addApplication(Class<?> type) {
-        APPLICATIONS.add(packagesOf(type.getName(), '.'));
+    /** Returns whether a class belongs to a library. */
+    static boolean isLibrary(Class<?> type) {
+        return UNWOVEN.get(type);
     }
 
     /**
-     * Returns the first two packages of a class name, such as {@code com.acme.}, or three where many owners share the
-     * first two, as in {@code io.github.acme.}. The result is empty for the unnamed package.
+     * Returns whether a class was compiled with a checkpointed class that is only rolled back. Without tracking, the
+     * weaver leaves the classes of such a state unchanged, so only their jar or folder identifies them. A jar that also
+     * contains Reknit bundles libraries, and identifies nothing.
      */
-    static String packagesOf(String name, char separator) {
-        int first = name.indexOf(separator);
-        int second = name.indexOf(separator, first + 1);
-        int third = second >= 0 && SHARED.contains(name.substring(first + 1, second))
-                ? name.indexOf(separator, second + 1)
-                : -1;
-        return name.substring(0, Math.max(first, Math.max(second, third)) + 1);
-    }
-
-    /** Returns whether a class belongs to a library. */
-    static boolean isLibrary(Class<?> type) {
-        if (!UNWOVEN.get(type)) {
+    static boolean isCompiledWith(Class<?> type, Class<?> checkpointed) {
+        if (declaredFields(checkpointed).anyMatch(each -> each.getName().equals(SAVED))) {
             return false;
         }
-        String name = type.getName();
-        for (String each : APPLICATIONS) {
-            if (each.isEmpty() ? name.indexOf('.') < 0 : name.startsWith(each)) {
-                return false;
-            }
-        }
-        return true;
+        String location = location(checkpointed);
+        return type.isAssignableFrom(checkpointed)
+                || type.getNestHost() == checkpointed.getNestHost()
+                || (location.equals(location(type)) && !location.equals(location(Libraries.class)));
+    }
+
+    private static String location(Class<?> type) {
+        CodeSource source = type.getProtectionDomain().getCodeSource();
+        return String.valueOf(source == null ? null : source.getLocation());
     }
 
     /** Returns whether a class belongs to a library, or inherits fields from one, as a generated message does. */
@@ -174,7 +146,7 @@ final class Libraries {
     private static boolean isWoven(Class<?> type) {
         return declaredFields(type)
                 .anyMatch(each -> each.getName().equals(TrackedFields.COPIED)
-                        || each.getName().equals("reknit$state"));
+                        || each.getName().equals(SAVED));
     }
 
     private static boolean hasInstanceFields(Class<?> type) {

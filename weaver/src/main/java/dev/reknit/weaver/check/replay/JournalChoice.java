@@ -172,8 +172,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
 
     private static List<ClassModel> stateClasses(Subject durable) {
         StateTypes state = StateTypes.of(durable.type(), durable.index());
-        Set<String> names = new TreeSet<>(state.declared());
-        names.addAll(state.inherited());
+        Set<String> names = new TreeSet<>(state.exposed());
         List<ClassModel> classes = new ArrayList<>();
         for (String each : names) {
             ClassModel type =

@@ -51,7 +51,7 @@ final class StaticInputs {
 
     static void check(Subject at, Problems problems) {
         CodeUses code = new CodeUses(at.index());
-        Predicate<String> isLibrary = CallGraph.ofLibraries(at.type());
+        Predicate<String> isLibrary = CallGraph.ofLibraries(at.index(), at.type());
         Use root = new Use(
                 false, at.type().name(), at.guarded().name(), at.guarded().descriptor());
         Set<String> threads = OtherThreads.calls(at);

@@ -63,7 +63,7 @@ final class TransientFills {
         for (ClassModel type : durable.index().withSuperclasses(durable.type())) {
             fills.owners.add(type.name());
             for (FieldModel each : type.fields()) {
-                if (TransientFields.isTransient(each)) {
+                if (each.isTransient()) {
                     fills.candidates.add(each.name());
                 }
             }

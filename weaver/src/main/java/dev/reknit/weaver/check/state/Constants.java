@@ -38,7 +38,7 @@ final class Constants {
     static void check(Subject durable, StateTypes types, Problems problems) {
         Set<String> names = new TreeSet<>(types.declared());
         names.addAll(types.enums());
-        names.removeIf(CallGraph.ofLibraries(durable.type()));
+        names.removeIf(CallGraph.ofLibraries(durable.index(), durable.type()));
         for (String each : names) {
             durable.index()
                     .find(each)

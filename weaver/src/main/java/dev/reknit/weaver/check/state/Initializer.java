@@ -19,6 +19,11 @@ public record Initializer(List<Instruction> code) {
         return 2 * code.size();
     }
 
+    /** Returns whether the expression is {@code new Object()}. */
+    boolean createsPlainObject() {
+        return code.size() == 4 && code.get(0).equals(new Instruction(Opcodes.NEW, "java/lang/Object"));
+    }
+
     /** Writes the assignment into a constructor. */
     public void write(MethodVisitor into) {
         into.visitVarInsn(Opcodes.ALOAD, 0);

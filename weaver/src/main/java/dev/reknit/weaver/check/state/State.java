@@ -9,6 +9,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /** Determines which fields belong to an object's state. */
 public final class State {
+    static final String EPHEMERAL = "Ldev/reknit/Ephemeral;";
+
     private State() {}
 
     /** Returns the state fields that a method writes, among the fields that its class declares. */
@@ -27,7 +29,7 @@ public final class State {
     public static boolean has(FieldModel field) {
         return !field.isStatic()
                 && (field.access() & Opcodes.ACC_TRANSIENT) == 0
-                && field.annotation("Ldev/reknit/Ephemeral;").isEmpty()
+                && field.annotation(EPHEMERAL).isEmpty()
                 && field.annotation("Ldev/reknit/Redundant;").isEmpty();
     }
 

@@ -14,11 +14,12 @@ import java.util.Set;
  *     may be of a subclass
  * @param inherited the superclasses of the declared types
  * @param enums the enums among the declared types
+ * @param exposed the declared types and superclasses that are not internal to the serialized form of a library
  */
-public record StateTypes(Set<String> declared, Set<String> inherited, Set<String> enums) {
+public record StateTypes(Set<String> declared, Set<String> inherited, Set<String> enums, Set<String> exposed) {
     /** Creates an instance from the names of declared types and of superclasses. */
     public static StateTypes ofNames(Set<String> declared, Set<String> inherited) {
-        return new StateTypes(declared, inherited, Set.of());
+        return new StateTypes(declared, inherited, Set.of(), declared);
     }
 
     /** Returns the types in the state of a class. */
@@ -32,7 +33,7 @@ public record StateTypes(Set<String> declared, Set<String> inherited, Set<String
         walk.object(type);
         arguments.forEach(each -> walk.arguments(each, ""));
         walk.obstacles();
-        return new StateTypes(walk.declared(), walk.inherited(), walk.enums());
+        return new StateTypes(walk.declared(), walk.inherited(), walk.enums(), walk.exposed());
     }
 
     /** Returns the types that are reachable from the parameters and results of the given methods. */
@@ -45,6 +46,6 @@ public record StateTypes(Set<String> declared, Set<String> inherited, Set<String
             }
         }
         walk.obstacles();
-        return new StateTypes(walk.declared(), walk.inherited(), walk.enums());
+        return new StateTypes(walk.declared(), walk.inherited(), walk.enums(), walk.exposed());
     }
 }

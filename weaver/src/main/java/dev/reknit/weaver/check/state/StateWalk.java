@@ -51,9 +51,10 @@ public final class StateWalk {
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final Set<String> declared = new LinkedHashSet<>();
     private final Set<String> inherited = new LinkedHashSet<>();
+    private final Set<String> exposed = new LinkedHashSet<>();
     private final Set<String> enums = new LinkedHashSet<>();
 
-    /** The packages of the walked object; null if only arguments are walked. */
+    /** The application of the walked object; null if only arguments are walked. */
     private @Nullable Application application;
 
     /**
@@ -126,7 +127,7 @@ public final class StateWalk {
 
     /** Adds an instance of a class as a root of the search. */
     void object(ClassModel type) {
-        application = Application.of(type.name());
+        application = Application.of(types.index(), type.name());
         String name = simpleName(type);
         TypeUse.Named use = new TypeUse.Named(type.name(), List.of());
         String remedy = "; move the state into a class of its own";
@@ -169,6 +170,17 @@ public final class StateWalk {
      */
     Set<String> enums() {
         return enums;
+    }
+
+    /** Returns the declared types and their superclasses that are not internal to the serialized form of a library. */
+    Set<String> exposed() {
+        return exposed;
+    }
+
+    private void expose(Step step, ClassModel type) {
+        if (!step.hidden()) {
+            exposed.add(type.name());
+        }
     }
 
     /** Runs the search, and returns the obstacles. */
@@ -274,7 +286,7 @@ public final class StateWalk {
             return;
         }
         ClassModel type = types.index().find(use.name()).orElse(null);
-        if (type != null && !step.above() && isForeign(use.name())) {
+        if (type != null && !step.above() && isForeign(type)) {
             // The fields of a library's container class may not reveal the type of its elements.
             boolean isContainer = types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map");
             elements(step.hiddenIf(!isContainer), use);
@@ -283,22 +295,23 @@ public final class StateWalk {
             supertypesAndFields(step, use, type);
         } else if (type != null && type.isInterface() && !step.above()) {
             declared.add(use.name());
+            expose(step, type);
         } else if (type != null && !type.isInterface()) {
             enums.add(use.name());
         }
     }
 
-    private boolean isForeign(String name) {
-        return !name.startsWith("dev/reknit/") && (application == null || !application.has(name));
+    private boolean isForeign(ClassModel type) {
+        return !type.name().startsWith("dev/reknit/") && (application == null || !application.weaves(type));
     }
 
     /** Whether the runtime saves a class through the serialized form of a library, whatever its fields are. */
     private boolean isSavedByForm(ClassModel type) {
         return saved
                 && types.index().withSuperclasses(type).stream()
-                        .anyMatch(each -> isForeign(each.name())
-                                && !each.isWoven()
-                                && SerialForms.isDefined(each, types.index()));
+                        .anyMatch(each -> !Application.isWovenAsState(each)
+                                && SerialForms.isDefined(each, types.index())
+                                && isForeign(each));
     }
 
     /** Records an obstacle, unless the same field was already reported on a shorter path. */
@@ -351,8 +364,9 @@ public final class StateWalk {
                     "which extends " + Display.dotted(String.valueOf(type.superName())) + " and inherits its state");
         }
         (step.above() ? inherited : declared).add(use.name());
+        expose(step, type);
         boolean byForm = isSavedByForm(type);
-        boolean isLibrary = application != null && isForeign(type.name()) && !step.above();
+        boolean isLibrary = application != null && !application.has(type.name()) && !step.above();
         for (FieldModel field : type.fields()) {
             if (State.has(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);

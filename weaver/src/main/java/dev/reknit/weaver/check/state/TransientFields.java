@@ -4,7 +4,7 @@ import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.model.CallGraph;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
@@ -30,15 +29,15 @@ public final class TransientFields {
     private TransientFields() {}
 
     static void check(Subject durable, StateTypes state, Problems problems) {
-        Predicate<String> isLibrary = CallGraph.ofLibraries(durable.type());
+        Application application = Application.of(durable.index(), durable.type().name());
         List<ClassModel> types = new TreeSet<>(state.declared())
                 .stream()
-                        .filter(isLibrary.negate())
+                        .filter(application::has)
                         .flatMap(each -> durable.index().find(each).stream())
                         .toList();
         for (ClassModel each : types) {
             Subject part = new Subject(each, null, null, durable.annotation(), durable.index());
-            Set<String> unset = unset(part);
+            Set<String> unset = unset(part, application);
             if (!unset.isEmpty() && !DurableCheck.isDurable(part) && isRecreated(each, durable.type(), types)) {
                 problems.warning(
                         WeaveCode.STATE_TRANSIENT_UNSET,
@@ -56,12 +55,13 @@ public final class TransientFields {
      * Returns the transient fields that constructors set, unless recovery runs their initializers or a method that may
      * set them.
      */
-    private static Set<String> unset(Subject part) {
+    private static Set<String> unset(Subject part, Application application) {
         CodeUses code = new CodeUses(part.index());
-        Predicate<String> isLibrary = CallGraph.ofLibraries(part.type());
+
         Set<String> unset = new TreeSet<>();
         for (ClassModel type : part.hierarchy().classes()) {
-            if (RawClassFile.isPlatform(type.name()) || (!type.isWoven() && isLibrary.test(type.name()))) {
+            if (RawClassFile.isPlatform(type.name())
+                    || !UnwovenClasses.dropsTransients(type, part.type(), application)) {
                 break;
             }
             Set<String> written = new TreeSet<>();
@@ -73,12 +73,12 @@ public final class TransientFields {
                 if (method.annotation(AFTER_RECOVERY).isPresent()) {
                     return Set.of();
                 }
-                if (method.name().equals("<init>") && type.fields().stream().anyMatch(TransientFields::isTransient)) {
+                if (method.name().equals("<init>") && type.fields().stream().anyMatch(FieldModel::isTransient)) {
                     Set<String> into = method.descriptor().equals(FOR_RECOVERY) ? initialized : written;
                     code.of(new Use(false, type.name(), method.name(), method.descriptor())).stream()
                             .filter(each -> each.isField() && each.owner().equals(type.name()))
                             .flatMap(each -> type.field(each.name()).stream())
-                            .filter(TransientFields::isTransient)
+                            .filter(FieldModel::isTransient)
                             .forEach(each -> into.add(each.name()));
                 }
             }
@@ -86,12 +86,6 @@ public final class TransientFields {
             unset.addAll(written);
         }
         return unset;
-    }
-
-    /** Returns whether a field is a transient instance field that weaving has not added. */
-    public static boolean isTransient(FieldModel field) {
-        return !field.isStatic()
-                && (field.access() & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_TRANSIENT;
     }
 
     /**

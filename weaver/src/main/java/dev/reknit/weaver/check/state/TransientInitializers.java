@@ -63,7 +63,7 @@ public final class TransientInitializers {
     /** Returns the initializers of an unwoven class, by field, in the order in which they run. */
     public static Map<String, Initializer> of(ClassModel type, ClassIndex index) {
         for (FieldModel each : type.fields()) {
-            if (TransientFields.isTransient(each)) {
+            if (each.isTransient()) {
                 return new TransientInitializers(type, index, false).find();
             }
         }
@@ -89,7 +89,7 @@ public final class TransientInitializers {
             constructors.get(0).forEach((field, initializer) -> {
                 if (!excluded.contains(field)
                         && type.field(field)
-                                .filter(each -> ofSaved ? State.has(each) : TransientFields.isTransient(each))
+                                .filter(each -> ofSaved ? State.has(each) : each.isTransient())
                                 .isPresent()
                         && found.keySet().containsAll(fieldsRead(initializer))
                         && constructors.stream().allMatch(each -> initializer.equals(each.get(field)))) {

@@ -5,6 +5,7 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -61,6 +62,23 @@ public final class UnsaveableState extends MethodVisitor {
                 type.name(),
                 each -> each.startsWith("<init>") ? new UnsaveableState(type, found, isRecreated) : null);
         return found;
+    }
+
+    /** Returns the fields whose initializer creates a lock object, or a lambda that only a woven class can name. */
+    static Set<String> namedByWeaving(ClassModel type, ClassIndex index) {
+        Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
+        Set<String> named = new TreeSet<>();
+        CodeUses.read(
+                index,
+                type.name(),
+                each -> each.startsWith("<init>") ? new UnsaveableState(type, named, any -> false) : null);
+        named.removeAll(fieldsOf(type, false, index));
+        initializers.forEach((field, initializer) -> {
+            if (initializer.createsPlainObject()) {
+                named.add(field);
+            }
+        });
+        return named;
     }
 
     /** Returns whether a class of the JDK is known to need a codec. */

@@ -31,7 +31,7 @@ final class WorkflowCalls {
 
     WorkflowCalls(Subject workflow) {
         this.workflow = workflow;
-        application = Application.of(workflow.type().name());
+        application = Application.of(workflow.index(), workflow.type().name());
     }
 
     /** Finds the declaration of a called method outside of the JDK and the engine. */

@@ -16,6 +16,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.Origin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.annotation.Annotation;
@@ -37,7 +38,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CasesTest {
     private static final String PACKAGE = "dev/reknit/weaver/check/cases/";
     private static final String EXPECT = "L" + PACKAGE + "Expect;";
-    private static final ClassIndex INDEX = ClassIndex.of(CasesTest.class.getClassLoader());
+    private static final ClassIndex INDEX = new ClassIndex(new ClassIndex.ClassFiles() {
+        private final ClassIndex loaded = ClassIndex.of(CasesTest.class.getClassLoader());
+
+        @Override
+        public byte[] read(String name) {
+            return loaded.read(name);
+        }
+
+        @Override
+        public Origin origin(String name) {
+            return name.startsWith("com/acme/Library") ? Origin.DEPENDENCY : loaded.origin(name);
+        }
+    });
     private static final List<String> FILES = List.of(
             "RetryCases",
             "FallbackCases",

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -202,7 +201,8 @@ final class DeferredContents {
     private boolean forgetHashes(BitSet constructed) {
         boolean any = false;
         for (int slot = 0; slot < stored.slots().count(); slot++) {
-            if (stored.slots().objects[slot] instanceof Saveable made && !constructed.get(slot) && graph.isNew(slot)) {
+            Object made = stored.slots().objects[slot];
+            if (made != null && Settling.concerns(made) && !constructed.get(slot) && graph.isNew(slot)) {
                 any |= Settling.of(made.getClass()).forgetNumbers(made);
             }
         }

@@ -445,7 +445,7 @@ public final class ObjectLoader implements ReadContext {
         List<Object> recovered = new ArrayList<>();
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
-            if ((made instanceof Saveable || made instanceof Record) && !owners.get(i) && !settled.get(i)) {
+            if (made != null && Settling.concerns(made) && !owners.get(i) && !settled.get(i)) {
                 settled.set(i);
                 Settling settling = Settling.of(made.getClass());
                 converted |= settling.convert(made, given.get(i));

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.Ephemeral;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
@@ -22,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves a library object field by field, in the same format as a woven one. It serves classes that define no serialized
- * form, and reads the objects that an earlier agent has woven.
+ * Saves an object of an unwoven class field by field, in the same format as a woven one. It serves the classes of
+ * libraries and other modules that define no serialized form.
  *
  * <p>A {@link Serializable} class declares by {@code transient} that a field may be dropped. In any other library class
  * the modifier proves nothing, so the field is saved.
@@ -61,8 +62,14 @@ public final class FieldsSerializer extends Serializer {
     }
 
     private static Stream<Field> saved(Class<?> level, Class<?> type) {
-        boolean withTransient = CapturableTypes.isLibrary(level) && !Serializable.class.isAssignableFrom(type);
-        return Instances.fieldsOf(level).stream().filter(each -> withTransient || Settling.isSaved(each));
+        return Instances.fieldsOf(level).stream().filter(each -> !isDropped(each, type));
+    }
+
+    /** Returns whether an instance field is not saved in an object of the given class, woven or not. */
+    public static boolean isDropped(Field field, Class<?> type) {
+        boolean withTransient =
+                CapturableTypes.isLibrary(field.getDeclaringClass()) && !Serializable.class.isAssignableFrom(type);
+        return withTransient ? field.isAnnotationPresent(Ephemeral.class) : !Settling.isSaved(field);
     }
 
     private static Shape shape(Class<?> level, Class<?> type) {

@@ -11,6 +11,7 @@ import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ public final class LibraryTypes {
             }
             boolean isUnnamed = type.isAnonymousClass() || type.isLocalClass();
             if (isUnnamed && !(CapturableTypes.isLibrary(type) && SerialClass.definesForm(type))) {
-                return refused(type, "which is a local or anonymous class, whose name is not stable");
+                return new RefusedSerializer(type, Serializers.UNNAMED);
             }
             if (SerialClass.definesForm(type) && !isAnyOf(type, INEXACT_FORM)) {
                 return new FormSerializer(
@@ -89,7 +90,7 @@ public final class LibraryTypes {
                                 ? Form.IMMUTABLE
                                 : SerialClass.of(type).isReplaced() ? Form.RESOLVED : Form.IN_PLACE);
             }
-            if (type.getEnclosingClass() != null && !Modifier.isStatic(type.getModifiers())) {
+            if (type.getEnclosingClass() != null && !Modifier.isStatic(type.getModifiers()) && isView(type)) {
                 return refused(type, "which is a view or an inner object without a serialized form");
             }
             return new FieldsSerializer(type);
@@ -98,6 +99,14 @@ public final class LibraryTypes {
         } catch (LinkageError missing) {
             return refused(type, "whose members cannot be read (" + missing + ")");
         }
+    }
+
+    /** Returns whether an inner class shows the contents of its outer object, rather than being data of its own. */
+    private static boolean isView(Class<?> inner) {
+        return isKnown(inner)
+                || Iterable.class.isAssignableFrom(inner)
+                || Map.class.isAssignableFrom(inner)
+                || Map.Entry.class.isAssignableFrom(inner);
     }
 
     private static Serializer refused(Class<?> type, String reason) {
@@ -153,13 +162,18 @@ public final class LibraryTypes {
     /** Returns whether a class, or one of its superclasses, is in one of the {@linkplain #KNOWN known packages}. */
     public static boolean isKnown(Class<?> type) {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            String name = each.getPackageName();
-            if (KNOWN.stream()
-                    .anyMatch(known -> known.endsWith(".") ? (name + '.').startsWith(known) : name.equals(known))) {
+            if (isKnown(each.getName())) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns whether the class with a binary name is in one of the {@linkplain #KNOWN known packages}. */
+    public static boolean isKnown(String className) {
+        String name = className.substring(0, Math.max(0, className.lastIndexOf('.')));
+        return KNOWN.stream()
+                .anyMatch(known -> known.endsWith(".") ? (name + '.').startsWith(known) : name.equals(known));
     }
 
     private static boolean isImmutable(Class<?> type, Set<Class<?>> seen) {

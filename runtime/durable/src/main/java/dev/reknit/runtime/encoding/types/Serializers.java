@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the serializer of a class. */
 public final class Serializers {
+    static final String UNNAMED =
+            "which is a local or anonymous class, whose name is not stable: make it a static nested class";
+
     private static final ClassValue<Serializer> FORMS = new ClassValue<>() {
         @Override
         protected Serializer computeValue(Class<?> type) {
@@ -72,7 +75,7 @@ public final class Serializers {
         }
         String known = RefusedSerializer.reason(type);
         if (known == null && type.getClassLoader() != null && (type.isAnonymousClass() || type.isLocalClass())) {
-            return "which is a local or anonymous class, whose name is not stable: make it a static nested class";
+            return UNNAMED;
         }
         return known != null
                 ? known

@@ -1,0 +1,154 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.launcher.ChildJvm;
+import dev.reknit.libraries.Program.Way;
+import dev.reknit.weaver.project.ProjectInputs;
+import dev.reknit.weaver.project.ProjectWeaver;
+import dev.reknit.weaver.project.WeaveOptions;
+import dev.reknit.weaver.project.WovenProject;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/**
+ * A project of modules, each of which is compiled, woven one way, and packed into a jar. Projects in the same folder
+ * share their store.
+ */
+final class Project {
+    private static final Pattern HEAD = Pattern.compile("(?s)package ([\\w.]+);(.*?(?:class|interface) (\\w+).*)");
+    private static final String IMPORTS = "import dev.reknit.*; import java.util.*; import java.util.concurrent.*;"
+            + " import java.util.concurrent.atomic.*;";
+    private static final List<Path> LIBRARIES = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .filter(each -> !each.isEmpty())
+            .map(each -> Path.of(each).toAbsolutePath())
+            .toList();
+
+    private final Way way;
+    private final Path folder;
+    private final List<Path> modules = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+    private final List<String> declared = new ArrayList<>();
+    private String log = "";
+
+    Project(Way way, Path folder) throws IOException {
+        this.way = way;
+        this.folder = Files.createDirectories(folder);
+    }
+
+    /** Adds a module that depends on all earlier ones. Each source is one file, and needs no common imports. */
+    Project module(String... sources) throws IOException {
+        return module(false, sources);
+    }
+
+    /** Adds a module; {@code isState} is the plugin's parameter, or the agent's option for the module's packages. */
+    Project module(boolean isState, String... sources) throws IOException {
+        Path root = Files.createTempDirectory(folder, "module");
+        Path classes = Files.createDirectory(root.resolve("classes"));
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", join(classPath()), "-d", classes.toString()));
+        for (String each : sources) {
+            Matcher head = HEAD.matcher(each);
+            assertThat(head.find()).as(each).isTrue();
+            String text = "package " + head.group(1) + "; " + IMPORTS + head.group(2);
+            arguments.add(Files.writeString(root.resolve(head.group(3) + ".java"), text)
+                    .toString());
+            if (isState) {
+                declared.add("state=" + head.group(1) + ".*");
+            }
+        }
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
+        SortedMap<String, byte[]> files = new TreeMap<>();
+        for (Path each : Program.files(classes)) {
+            files.put(classes.relativize(each).toString().replace(File.separatorChar, '/'), Files.readAllBytes(each));
+        }
+        if (way == Way.BUILD) {
+            files.putAll(weave(files, classes, isState));
+        }
+        modules.add(pack(files, root.resolve("module.jar")));
+        return this;
+    }
+
+    private Map<String, byte[]> weave(SortedMap<String, byte[]> files, Path classes, boolean isState)
+            throws IOException {
+        WeaveOptions options = new WeaveOptions(List.of(), List.of(), List.of(), true, true, false, isState);
+        WovenProject woven =
+                ProjectWeaver.weave(files, new ProjectInputs(folder, classes, classPath(), modules, true, options));
+        assertThat(woven.failures()).isEmpty();
+        woven.report()
+                .classes()
+                .forEach(type -> type.problems().forEach(each -> problems.add(each.severity() + " " + each.line())));
+        return woven.rewritten();
+    }
+
+    private static Path pack(Map<String, byte[]> files, Path jar) throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(jar, Map.of("create", "true"))) {
+            for (Map.Entry<String, byte[]> each : files.entrySet()) {
+                Path file = zip.getPath(each.getKey());
+                Files.createDirectories(file.getParent());
+                Files.write(file, each.getValue());
+            }
+        }
+        return jar;
+    }
+
+    private List<Path> classPath() {
+        return Stream.concat(modules.stream(), LIBRARIES.stream()).toList();
+    }
+
+    private static String join(List<Path> paths) {
+        return paths.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** Returns the errors and warnings of the builds. */
+    List<String> problems() {
+        return problems;
+    }
+
+    /** Returns the stderr of the last run. */
+    String log() {
+        return log;
+    }
+
+    /** Runs a main class with verification and without fallback comparisons, and returns its output. */
+    List<String> run(String main, String... arguments) throws IOException, InterruptedException {
+        ChildJvm jvm = ChildJvm.java().options("-Dreknit/verify=strict").classPath(join(classPath()));
+        if (way == Way.AGENT) {
+            jvm.options(
+                    "-javaagent:" + System.getProperty("reknit.libraries.agent") + "=" + String.join(",", declared));
+        }
+        Path out = folder.resolve("out.txt");
+        Path err = folder.resolve("err.txt");
+        Process process = jvm.main(main, List.of(arguments))
+                .directory(folder.toFile())
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+        log = Files.readString(err);
+        assertThat(process.exitValue()).as(Files.readString(out) + log).isZero();
+        assertThat(log).doesNotContain("SEVERE", "ERROR");
+        return Files.readAllLines(out);
+    }
+}
