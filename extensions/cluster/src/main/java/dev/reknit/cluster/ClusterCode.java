@@ -72,10 +72,10 @@ public enum ClusterCode implements Condition {
             "configured recorded",
             "update the list, or change the membership with reknit cluster; if all addresses have changed, use reknit recover"),
     CLUSTER_RUNS_ALONE(
-            WARN,
-            "store has cluster settings, but runs alone and is not replicated",
+            ERROR,
+            "store not opened, it has cluster settings but would run alone",
             "setting",
-            "set the property, or remove the cluster settings"),
+            "set the property, or set the type to folder"),
     CLUSTER_OUTCOME_DIFFERS(
             WARN,
             "member computes another outcome than the recorded one, which applies",

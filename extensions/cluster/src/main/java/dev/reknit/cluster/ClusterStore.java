@@ -1,5 +1,6 @@
 package dev.reknit.cluster;
 
+import dev.reknit.cluster.internal.calls.Appends;
 import dev.reknit.cluster.internal.calls.Calls;
 import dev.reknit.cluster.internal.calls.ClockExchange;
 import dev.reknit.cluster.internal.calls.ClusterLeaseStore;
@@ -138,6 +139,7 @@ final class ClusterStore implements ReplicatedStore {
         tasks = new PeriodicTasks(monitor);
         service.on(Request.REPORT, from -> Wire.bytes(reports.own()::write));
         service.on(Request.END, from -> Wire.bytes(node.logEnd()::write));
+        new Appends(settings, node, state, pending, clock).answer(service);
         calls.answer(service, state);
         membership.answer(service);
         comparison.answer(service);
@@ -237,17 +239,17 @@ final class ClusterStore implements ReplicatedStore {
             admission.step(all);
             protocol.negotiate(node.leads() && state.protocol() < Protocol.NEWEST ? reports.withListeners(all) : all);
         }
-        return health.isReady();
+        return health.isCaughtUp();
     }
 
     /**
-     * Compares the configured member list with the actual membership. The check is deferred until this member is ready
-     * or has an outage, because a lagging member may not know the current membership yet.
+     * Compares the configured member list with the actual membership. The check is deferred until this member has caught
+     * up or has an outage, because a lagging member may not know the current membership yet.
      */
     private void checkMemberList() {
         if (!memberListChecked
                 && node.member() != null
-                && (health.isReady() || (monitor.hasOutage() && !isForming()))) {
+                && (health.isCaughtUp() || (monitor.hasOutage() && !isForming()))) {
             memberListChecked = true;
             monitor.compareMembers(node.peers());
         }
@@ -296,8 +298,9 @@ final class ClusterStore implements ReplicatedStore {
     }
 
     private void prepareShutdown() {
+        pending.stopProposingForOthers();
         snapshots.prepareShutdown();
-        if (pending.hasCalled()) {
+        if (pending.mayHaveDecided()) {
             outcomes.handOver();
         }
         membership.resign();

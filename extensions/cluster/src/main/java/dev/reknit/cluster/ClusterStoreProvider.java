@@ -52,9 +52,16 @@ public final class ClusterStoreProvider implements StoreProvider {
 
     @Override
     public void reportIgnored(StoreSettings settings, Environment environment) {
-        ClusterEvent warning = ClusterSettings.aloneByMistake(settings);
-        if (warning != null) {
-            environment.publish(warning);
+        String missing = ClusterSettings.aloneByMistake(settings);
+        if (missing != null) {
+            environment.publish(new ClusterEvent.Troubled(
+                    settings.name(),
+                    settings.text("member", ""),
+                    ClusterCode.CLUSTER_RUNS_ALONE.with(missing).text()));
+            throw new IllegalArgumentException("Store " + settings.name()
+                    + " has the settings of a cluster member, but would acknowledge calls alone. Set " + missing
+                    + (missing.endsWith(".type") ? " to cluster" : " to a list of all members, including this one")
+                    + ", or set the type to folder to run alone");
         }
     }
 

@@ -65,6 +65,41 @@ class DifferingMembersTest {
         return all;
     }
 
+    /** Makes a member the leader before it calls, so that its own version decides the outcome. */
+    private static long billAsLeader(TestMember member, Bills through, long cents) throws Exception {
+        member.lead();
+        return through.bill(cents);
+    }
+
+    @ParameterizedTest(name = "large: {0}")
+    @ValueSource(booleans = {false, true})
+    void callOnAFollower_hasTheLeadersOutcome_onAllMembers(boolean large) throws Exception {
+        a.lead();
+        List<Bills> all = withFees(large, 2, 3, 4);
+        List<Long> charged = new ArrayList<>();
+
+        for (int call = 0; call < 8; call++) {
+            long before = all.get(2).billed();
+            long total = all.get(1).bill(1000);
+            charged.add(total - before);
+            assertThat(all).extracting(Bills::billed).containsOnly(total);
+        }
+
+        // The caller's member decides if the leader is slow.
+        assertThat(charged).contains(1020L).isSubsetOf(1020L, 1030L);
+    }
+
+    @Test
+    void callThatThrowsOnlyOnTheLeader_hasTheOutcomeOfItsOwnMember() throws Exception {
+        a.lead();
+        List<Bills> all = withFees(false, -200, 3);
+
+        assertThatThrownBy(() -> all.get(0).bill(1000)).hasMessage("negative");
+        assertThat(all.get(1).bill(1000)).isEqualTo(1030);
+
+        assertThat(all).extracting(Bills::billed).containsOnly(1030L);
+    }
+
     @ParameterizedTest(name = "large: {0}")
     @ValueSource(booleans = {false, true})
     void anotherSetting_givesAllMembersTheCallersResult(boolean large) throws Exception {
@@ -73,9 +108,9 @@ class DifferingMembersTest {
         Checkpoints.release(all.get(2));
         all.set(2, c.bills("Billing", key, 3));
 
-        assertThat(all.get(2).bill(1000)).isEqualTo(2050);
+        assertThat(billAsLeader(c, all.get(2), 1000)).isEqualTo(2050);
         assertThat(all).extracting(Bills::billed).containsOnly(2050L);
-        assertThat(all.get(1).bill(1000)).isEqualTo(3070);
+        assertThat(billAsLeader(b, all.get(1), 1000)).isEqualTo(3070);
         assertThat(all.get(1).bill(1000)).isEqualTo(4090);
         assertThat(all).extracting(Bills::billed).containsOnly(4090L);
         assertThatThrownBy(() -> all.get(2).bill(-1)).hasMessage("negative");
@@ -87,9 +122,9 @@ class DifferingMembersTest {
         List<Bills> all =
                 List.of(a.bills("FlatBilling", key, 0), b.bills("FlatBilling", key, 0), c.bills("FlatBilling", key, 0));
 
-        assertThat(all.get(0).bill(100)).isEqualTo(110);
+        assertThat(billAsLeader(a, all.get(0), 100)).isEqualTo(110);
         assertThat(all).extracting(Bills::billed).containsOnly(110L);
-        assertThat(all.get(2).bill(100)).isEqualTo(230);
+        assertThat(billAsLeader(c, all.get(2), 100)).isEqualTo(230);
         assertThat(all).extracting(Bills::billed).containsOnly(230L);
         a.awaitEvent("CLUSTER_OUTCOME_DIFFERS", "FlatBilling");
     }
@@ -134,8 +169,8 @@ class DifferingMembersTest {
     void settingOutsideOfTheState_givesAllMembersTheCallersResult(String place, boolean large) throws Exception {
         List<Bills> all = withFees("Tariffs$" + place, large, 2, 2, 3);
 
-        for (Bills each : all) {
-            long total = each.bill(1000);
+        for (int i = 0; i < all.size(); i++) {
+            long total = billAsLeader(cluster.member(TestCluster.NAMES.get(i)), all.get(i), 1000);
             assertThat(all).extracting(Bills::billed).containsOnly(total);
         }
         assertThat(all.get(0).billed()).isEqualTo(3070);
@@ -164,6 +199,7 @@ class DifferingMembersTest {
     void effectsOnALargeObject_differExactlyIfTheSettingDoes() throws Exception {
         long seed = Long.getLong("reknit.seed", 1);
         Random random = new Random(seed);
+        c.lead(); // It has no instance, so a and b propose the outcomes of their own calls.
         Entries evolved = a.make(Entries.class, "Ledger", key);
         Entries loaded = b.make(Entries.class, "Ledger", key);
         evolved.fill();
@@ -193,6 +229,7 @@ class DifferingMembersTest {
     @ParameterizedTest(name = "large: {0}")
     @ValueSource(booleans = {false, true})
     void instanceThatIsConstructedLater_doesNotReplayWithItsOwnSetting(boolean large) throws Exception {
+        c.lead();
         Bills first = withFees(large, 2).get(0);
         first.bill(1000);
         Bills second = b.bills("Billing", key, 3);

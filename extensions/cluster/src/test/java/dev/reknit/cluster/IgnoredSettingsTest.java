@@ -55,18 +55,23 @@ class IgnoredSettingsTest {
                 "cluster | a=1 |",
                 "folder | a=1,b=2 |"
             })
-    void memberThatRunsAloneByMistake_namesTheProperty(String type, String members, String property) throws Exception {
+    void memberThatWouldRunAloneByMistake_doesNotStart(String type, String members, String property) throws Exception {
         try (TestMember member = new TestMember("a", members, folder)) {
             if (type.isEmpty()) {
                 member.environment().configuration().remove("reknit.store.default.type");
             } else {
                 member.set("type", type);
             }
-            member.make(Stock.class, "Inventory", "one").put("bolt", 1);
-
-            assertThat(member.events(ClusterCode.CLUSTER_RUNS_ALONE))
-                    .hasSize(property == null ? 0 : 1)
-                    .allMatch(each -> each.toString().contains("reknit.store.default." + property));
+            if (property == null) {
+                assertThat(member.make(Stock.class, "Inventory", "one").put("bolt", 1))
+                        .isEqualTo(1);
+            } else {
+                assertThatThrownBy(() -> member.make(Stock.class, "Inventory", "one"))
+                        .rootCause()
+                        .hasMessageContainingAll("reknit.store.default." + property, "to folder to run alone");
+                assertThat(member.events(ClusterCode.CLUSTER_RUNS_ALONE)).isNotEmpty();
+                assertThat(folder).isEmptyDirectory();
+            }
         }
     }
 }

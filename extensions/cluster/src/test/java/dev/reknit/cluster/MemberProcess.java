@@ -62,16 +62,33 @@ final class MemberProcess implements AutoCloseable {
             Path folder,
             String... settings)
             throws IOException {
-        ProcessBuilder builder = ChildJvm.java()
-                .shortLived(false)
-                .options(options)
+        this(
+                ChildJvm.java().options(TestMember.wovenOption()).options(options),
+                launcher,
+                main,
+                name,
+                members,
+                folder,
+                settings);
+    }
+
+    /** The same in a given JVM, which weaves its own classes unless it has {@link TestMember#wovenOption}. */
+    MemberProcess(
+            ChildJvm jvm,
+            List<String> launcher,
+            Class<?> main,
+            String name,
+            String members,
+            Path folder,
+            String... settings)
+            throws IOException {
+        ProcessBuilder builder = jvm.shortLived(false)
                 .options(
                         "-XX:+UseSerialGC",
                         "-Xms256m",
                         "-Xmx512m",
                         "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4",
-                        "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=" + System.getProperty("ratis", "ERROR"),
-                        TestMember.wovenOption())
+                        "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=" + System.getProperty("ratis", "ERROR"))
                 .main(main, name, members, folder);
         builder.command().addAll(0, launcher);
         builder.command().addAll(List.of(settings));

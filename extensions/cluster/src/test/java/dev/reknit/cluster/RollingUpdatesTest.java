@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.NoQuorumException;
 import dev.reknit.OutcomeUnknownException;
+import dev.reknit.launcher.ChildJvm;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +16,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RollingUpdatesTest {
     private static final int UPDATES = Integer.getInteger("reknit.cluster.updates", 8);
+    private static final String RELEASE = "reknit.cluster.release";
+    private static final String THIS_BUILD = System.getProperty("java.class.path");
     private static final List<String> NAMES = TestCluster.NAMES;
 
     /** A total has the sum of the amounts above these bits, and the fees of whichever members decided below them. */
@@ -71,11 +77,10 @@ class RollingUpdatesTest {
         });
     }
 
-    @BeforeEach
-    void startAll() throws Exception {
+    private void startAll(String classPath) throws Exception {
         System.out.println("reknit.seed=" + seed + ", logs in " + folder);
         for (String each : NAMES) {
-            restart(each, 0, 10);
+            restart(each, 0, 10, classPath);
         }
         awaitReady();
     }
@@ -87,7 +92,26 @@ class RollingUpdatesTest {
 
     @Test
     void answers_areThoseOfOneObject() throws Exception {
-        for (int update = 1; update <= UPDATES; update++) {
+        startAll(THIS_BUILD);
+        update(UPDATES, update -> THIS_BUILD);
+    }
+
+    /** Goes from an earlier release to this build and back, and upgrades again. The property is a class path of its jars. */
+    @Test
+    @EnabledIfSystemProperty(named = RELEASE, matches = ".+")
+    void upgradeOfReknit_keepsTheAnswersThoseOfOneObject() throws Exception {
+        String release = Stream.concat(
+                        Stream.of(System.getProperty(RELEASE)),
+                        Stream.of(THIS_BUILD.split(File.pathSeparator))
+                                .filter(each -> !each.matches(
+                                        ".*(reknit-(?!test-launcher)[^/]*[.]jar|(?<!launcher)/target/classes)")))
+                .collect(Collectors.joining(File.pathSeparator));
+        startAll(release);
+        update(3, update -> update == 2 ? release : THIS_BUILD);
+    }
+
+    private void update(int updates, IntFunction<String> classPath) throws Exception {
+        for (int update = 1; update <= updates; update++) {
             for (String victim : NAMES) {
                 String key = "update" + update + victim;
                 boolean large = random.nextBoolean();
@@ -104,7 +128,8 @@ class RollingUpdatesTest {
                 if (!killed) {
                     running.get(victim).stop();
                 }
-                restart(victim, (update + 1) / 2, 10 + update / 2); // The setting and the code change in turn.
+                // The setting and the code change in turn.
+                restart(victim, (update + 1) / 2, 10 + update / 2, classPath.apply(update));
                 awaitReady();
                 Waiting.pass(2_000);
                 History history = clients.end();
@@ -122,20 +147,21 @@ class RollingUpdatesTest {
 
     @Test
     void crashOfAllAndAnUpdate_givesTheAcknowledgedResult_orIsRejected() throws Exception {
+        startAll(THIS_BUILD);
         Waiting.answered(() -> ask("a", "large", -1));
         long large = ask("a", "large", 1);
         long small = ask("a", "small", 1);
         running.values().forEach(MemberProcess::close);
 
         for (String each : NAMES) {
-            restart(each, 7, 10);
+            restart(each, 7, 10, THIS_BUILD);
         }
         Waiting.answered(() -> ask("a", "small", 0));
         assertThat(NAMES).extracting(each -> ask(each, "small", 0)).containsOnly(small);
         assertThat(running.get("b").ask("large 0")).startsWith("refused").contains("settings that it had then");
         Waiting.until(() -> running.get("b").ask("CLUSTER_OUTCOME_UNAVAILABLE").contains("large"));
 
-        restart("c", 0, 10);
+        restart("c", 0, 10, THIS_BUILD);
         Waiting.answered(() -> ask("c", "large", 0));
         assertThat(NAMES).extracting(each -> ask(each, "large", 0)).containsOnly(large);
     }
@@ -156,17 +182,18 @@ class RollingUpdatesTest {
         }
     }
 
-    private void restart(String name, int fee, int postage) throws IOException {
+    private void restart(String name, int fee, int postage, String classPath) throws IOException {
         if (running.containsKey(name)) {
             running.get(name).close();
         }
         List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Dfee=" + fee, "-Dpostage=" + postage);
+        ChildJvm jvm = ChildJvm.java().classPath(classPath).options(options);
         running.put(
                 name,
                 new MemberProcess(
+                        classPath.equals(THIS_BUILD) ? jvm.options(TestMember.wovenOption()) : jvm,
                         List.of(),
                         RollingUpdatesTest.class,
-                        options,
                         name,
                         members,
                         folder,

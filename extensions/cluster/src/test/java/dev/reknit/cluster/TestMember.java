@@ -1,7 +1,9 @@
 package dev.reknit.cluster;
 
 import dev.reknit.cluster.internal.calls.ClusterClock;
+import dev.reknit.cluster.internal.protocol.Wire;
 import dev.reknit.cluster.internal.raft.Node;
+import dev.reknit.cluster.internal.rpc.Request;
 import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -34,11 +36,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 
 /** A program in this JVM that has an environment and classes of its own, as another process has them. */
 public final class TestMember implements AutoCloseable {
@@ -81,7 +85,7 @@ public final class TestMember implements AutoCloseable {
 
     /** A program that has no others. */
     static TestMember alone(Path folder) {
-        return new TestMember("a", "", folder);
+        return new TestMember("a", "a=7001", folder);
     }
 
     /** Takes a word, its value, and so on. */
@@ -214,6 +218,30 @@ public final class TestMember implements AutoCloseable {
 
     ClusterStore store() {
         return (ClusterStore) Stores.of(environment).replicated("default", classes);
+    }
+
+    /** Counts the requests of a kind that it gets over the network from now on. */
+    @SuppressWarnings("unchecked")
+    AtomicLong count(Request request) throws ReflectiveOperationException {
+        Object service = field(node(), "service").get(node());
+        var handlers =
+                (Map<Request, Wire.Reader<Object>>) field(service, "answers").get(service);
+        Wire.Reader<Object> handler = handlers.get(request);
+        AtomicLong count = new AtomicLong();
+        handlers.put(request, from -> {
+            count.addAndGet(Context.current() == Context.ROOT ? 0 : 1);
+            return handler.read(from);
+        });
+        return count;
+    }
+
+    /** Makes it the leader. */
+    TestMember lead() throws Exception {
+        if (!node().leads()) {
+            cluster().lead(name);
+            Waiting.until(node()::leads);
+        }
+        return this;
     }
 
     public Node node() throws ReflectiveOperationException {

@@ -301,12 +301,15 @@ class ThreeMembersTest {
                 .hasRootCauseInstanceOf(StackOverflowError.class);
         assertThatThrownBy(all.get(1)::changes).isInstanceOf(StateRecoveryException.class);
         assertThat(MEMBERS.get(0).meter("stopped")).isEqualTo(1);
+        assertThat(operator.isReady()).isFalse();
+        assertThat(operator.getProblem()).contains("update this one", "restart it", "skip");
         long index =
                 Long.parseLong(operator.getMembers().get(0).problem().replaceAll(".*reknit cluster PID skip ", ""));
         assertThatThrownBy(() -> operator.skip(index - 1)).hasMessageContaining("it is not stopped by that entry");
         operator.skip(index);
         assertThat(all.get(1).put("bolt", 1)).isEqualTo(2);
         assertThat(all).extracting(Stock::changes).containsOnly(2);
+        MEMBERS.get(0).awaitReady();
     }
 
     @Test

@@ -47,7 +47,7 @@ public class Billing implements Bills {
     public long bill(long cents) {
         lines.put(cents % 7, new Line(cents, gross(cents)));
         billed += gross(cents);
-        if (cents < 0) {
+        if (gross(cents) < 0) {
             throw new IllegalArgumentException("negative");
         }
         return billed;

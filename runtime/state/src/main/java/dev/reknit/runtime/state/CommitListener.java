@@ -104,6 +104,11 @@ public interface CommitListener {
         return true;
     }
 
+    /** Returns whether a complete rollback of the current call is reported. Called with the object's lock held. */
+    default boolean reportsRollback() {
+        return true;
+    }
+
     /** Returns the change tracker of the object's state, or null if it has none. */
     default @Nullable Keeper keeper() {
         return null;

@@ -448,7 +448,9 @@ final class LogScope extends CopyingScope {
             RestoreFailure.attach(failure, RestoreFailure.exception(plan.site(), damages));
         }
         Environment environment = Environment.current();
-        if (environment.wants(Event.StateRestored.class)) {
+        CommitListener listener = listener();
+        if (environment.wants(Event.StateRestored.class)
+                && (!damages.isEmpty() || listener == null || listener.reportsRollback())) {
             environment.publish(
                     new Event.StateRestored(plan.site(), restored, failure, RestoreFailure.paths(damages)), failure);
         }

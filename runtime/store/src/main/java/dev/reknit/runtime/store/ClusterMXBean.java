@@ -25,10 +25,7 @@ public interface ClusterMXBean {
         return getProblem().isEmpty();
     }
 
-    /**
-     * Returns whether this member is in service and has caught up with the leader. A stopped object makes a member
-     * unhealthy, but leaves it ready.
-     */
+    /** Returns whether this member is {@linkplain #isHealthy healthy} and has caught up with the leader. */
     @Description("Whether this member has caught up with the leader and can serve calls")
     default boolean isReady() {
         return isHealthy();

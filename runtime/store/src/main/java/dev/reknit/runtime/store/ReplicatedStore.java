@@ -53,6 +53,11 @@ public interface ReplicatedStore extends AutoCloseable {
         /** As {@link Replica#make}. */
         Outcome make(byte[] call, long millis);
 
+        /** As {@link #make}, for the call of another process. Only that process reports the rollback of the call. */
+        default Outcome makeForAnother(byte[] call, long millis) {
+            return make(call, millis);
+        }
+
         /** As {@link Replica#save}. Must be called after {@link #fingerprint}. */
         byte[] save();
 

@@ -65,6 +65,7 @@ public interface StoreProvider {
      * Reports those settings of this provider that have no effect on a store. Called before a provider of any type
      * opens the store for a single process.
      *
+     * @throws IllegalArgumentException if it is not safe to ignore a setting
      * @hidden Internal; not part of the API.
      */
     default void reportIgnored(StoreSettings settings, Environment environment) {}

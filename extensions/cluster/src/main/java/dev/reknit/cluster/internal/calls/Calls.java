@@ -7,9 +7,9 @@ import dev.reknit.cluster.internal.members.Reports;
 import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.protocol.Answer;
 import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Committed;
 import dev.reknit.cluster.internal.protocol.Messages;
 import dev.reknit.cluster.internal.protocol.Peer;
-import dev.reknit.cluster.internal.protocol.Protocol;
 import dev.reknit.cluster.internal.protocol.Wire;
 import dev.reknit.cluster.internal.raft.Node;
 import dev.reknit.cluster.internal.raft.RatisSettings;
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a call to the leader until the call is committed. Every attempt uses the same call number, so the call is
- * applied only once. The result comes from the recorded outcome. Under an older protocol, it comes from the leader or
- * from this member, whichever has it first. Thread-safe.
+ * applied only once. The result comes with the leader's answer, or from the outcome that this member applies,
+ * whichever is first. Thread-safe.
  */
 public final class Calls {
     /** How often a waiting caller checks whether the leader has changed. A shorter interval slows a busy member. */
@@ -87,20 +87,6 @@ public final class Calls {
     }
 
     public void answer(PeerService service, ReplicatedState state) {
-        service.onLater(Request.APPEND, from -> {
-            if (!state.isFormed(settings)) {
-                throw RequestException.retryable("the first start needs all members");
-            }
-            // The leader adds each call's UUID secret, since a lagging caller may not know that the protocol was
-            // upgraded.
-            node.checkLeads();
-            if (!clock.isReady()) {
-                throw RequestException.retryable("the leader has not compared its clock with the others yet");
-            }
-            return node.append(Command.read(Wire.readRest(from))
-                    .stamped(clock.millis(), state.protocol() >= Protocol.UUID_SECRETS)
-                    .encoded());
-        });
         service.on(Request.UNMADE, from -> {
             long index = from.readLong();
             reads.awaitNewest("skip");
@@ -168,7 +154,14 @@ public final class Calls {
         long[] tokens = fenced ? Lease.tokens() : Command.Call.NO_TOKENS;
         Command command =
                 new Command.Call(tokens, pending.process(), sent.number(), clock.millis(), replica.member(), call);
-        Answer answer = send(command, here, method, sent.isSent());
+        Answer answer = null;
+        try {
+            answer = send(command, here, method, sent.isSent());
+        } finally {
+            if (answer == null ? !here.isDone() : answer.result().length == 0) {
+                pending.proposeHere(sent.number());
+            }
+        }
         if (answer != null && !here.isDone()) {
             reads.wrote(answer.index());
             if (answer.result().length > 0) {
@@ -277,7 +270,15 @@ public final class Calls {
     }
 
     private CompletableFuture<byte[]> ask(Peer leader, byte[] entry) {
-        return connections.ask(leader, Request.APPEND, to -> to.write(entry), settings.answerTimeout());
+        return connections
+                .ask(leader, Request.SUBMIT, to -> to.write(entry), settings.answerTimeout())
+                .thenApply(reply -> Wire.read(reply, from -> {
+                    reads.learn(Committed.read(from));
+                    return Wire.readRest(from);
+                }))
+                .exceptionallyCompose(failure -> RequestException.of(failure).isUnknownRequest()
+                        ? connections.ask(leader, Request.APPEND, to -> to.write(entry), settings.answerTimeout())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private @Nullable Answer await(

@@ -6,6 +6,7 @@ import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.protocol.Command;
 import dev.reknit.cluster.internal.protocol.Command.Call;
 import dev.reknit.cluster.internal.protocol.Messages;
+import dev.reknit.cluster.internal.protocol.Wire;
 import dev.reknit.cluster.internal.state.ObjectState;
 import dev.reknit.cluster.internal.state.StateListener;
 import dev.reknit.runtime.journal.OrderedCalls;
@@ -18,11 +19,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of this process that wait for their outcome. Thread-safe. */
+/** The calls that wait on this member for their outcome: its own, and those forwarded to it. Thread-safe. */
 public final class PendingCalls implements StateListener {
     private static final int CLEANUP_EVERY = 1_000;
     private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -31,7 +33,10 @@ public final class PendingCalls implements StateListener {
     private final UUID process = UUID.randomUUID();
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, Pending> waiting = new ConcurrentHashMap<>();
+    private final ForwardedCalls forwarded = new ForwardedCalls();
     private volatile Consumer<Command.Decide> proposals = any -> {};
+    private volatile boolean hasProposed;
+    private volatile boolean stopping;
 
     /**
      * A call that was sent, or is about to be sent.
@@ -40,10 +45,11 @@ public final class PendingCalls implements StateListener {
      * @param made completes when this process has the outcome of the call
      * @param since the {@link System#nanoTime} at which the call began
      * @param isSent whether an earlier attempt has sent the call
+     * @param proposesHere whether this member proposes the outcome: it leads, or the leader has not done so
      */
-    record Pending(long number, CompletableFuture<Made> made, long since, boolean isSent) {
+    record Pending(long number, CompletableFuture<Made> made, long since, boolean isSent, AtomicBoolean proposesHere) {
         Pending again() {
-            return new Pending(number, made, since, true);
+            return new Pending(number, made, since, true, proposesHere);
         }
     }
 
@@ -120,7 +126,8 @@ public final class PendingCalls implements StateListener {
 
     /** Registers a call under the next number. */
     Pending begin() {
-        Pending begun = new Pending(numbers.incrementAndGet(), new CompletableFuture<>(), System.nanoTime(), false);
+        Pending begun = new Pending(
+                numbers.incrementAndGet(), new CompletableFuture<>(), System.nanoTime(), false, new AtomicBoolean());
         waiting.put(begun.number, begun);
         if (begun.number % CLEANUP_EVERY == 0) {
             waiting.values().removeIf(each -> begun.since - each.since > FORGOTTEN_NANOS);
@@ -128,8 +135,31 @@ public final class PendingCalls implements StateListener {
         return begun;
     }
 
-    public boolean hasCalled() {
-        return numbers.get() > 0;
+    /** Makes this member responsible for the outcome of one of its calls. */
+    void proposeHere(long number) {
+        Pending known = waiting.get(number);
+        if (known != null) {
+            known.proposesHere.set(true);
+        }
+    }
+
+    /** Registers a call that this leader is about to append. Returns null if the call is its own. */
+    ForwardedCalls.@Nullable Forwarded arrived(Call call) {
+        if (isOwn(call)) {
+            proposeHere(call.number());
+            return null;
+        }
+        return forwarded.begin(call);
+    }
+
+    /** Leaves all further proposals to the callers' members, because this member is about to stop. */
+    public void stopProposingForOthers() {
+        stopping = true;
+    }
+
+    /** Returns whether this member may be the only one that can compute some outcomes. */
+    public boolean mayHaveDecided() {
+        return hasProposed || numbers.get() > 0;
     }
 
     /**
@@ -149,12 +179,34 @@ public final class PendingCalls implements StateListener {
     @Override
     public void decided(Call call, byte[] result) {
         Pending known = own(call);
-        boolean unused = known != null && known.made.complete(Made.encoded(result));
+        boolean unused = known != null && result.length > 0 && known.made.complete(Made.encoded(result));
+        forwarded.end(call, result);
     }
 
     @Override
-    public boolean isAwaited(Call call) {
-        return own(call) != null;
+    public boolean isOwn(Call call) {
+        return call.process().equals(process);
+    }
+
+    @Override
+    public boolean mustPropose(Call call) {
+        Pending known = own(call);
+        return known != null && known.proposesHere.get();
+    }
+
+    @Override
+    public boolean acceptForwarded(Call call) {
+        return forwarded.accept(call);
+    }
+
+    @Override
+    public boolean proposesForOthers() {
+        return !stopping;
+    }
+
+    @Override
+    public void declined(Call call) {
+        forwarded.end(call, Wire.NOTHING);
     }
 
     /** Sets the function that appends this member's proposals to the log. */
@@ -164,11 +216,12 @@ public final class PendingCalls implements StateListener {
 
     @Override
     public void propose(Command.Decide proposal) {
+        hasProposed = true;
         proposals.accept(proposal);
     }
 
     private @Nullable Pending own(Call call) {
-        return call.process().equals(process) ? waiting.get(call.number()) : null;
+        return isOwn(call) ? waiting.get(call.number()) : null;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.reknit.cluster.internal.calls;
 import dev.reknit.NoQuorumException;
 import dev.reknit.cluster.internal.config.ClusterSettings;
 import dev.reknit.cluster.internal.monitor.Monitor;
+import dev.reknit.cluster.internal.protocol.Committed;
 import dev.reknit.cluster.internal.raft.Machine;
 import dev.reknit.cluster.internal.raft.Node;
 import dev.reknit.cluster.internal.rpc.Connections;
@@ -25,6 +26,7 @@ public final class Reads {
     private final Connections connections;
     private final Monitor monitor;
     private final QuorumReads quorum;
+    private final CommitIndex commitIndex;
 
     /** The last entry whose effect the application has seen. */
     private final AtomicLong seen = new AtomicLong();
@@ -40,6 +42,17 @@ public final class Reads {
         this.connections = connections;
         this.monitor = monitor;
         this.quorum = new QuorumReads(settings, node, connections);
+        this.commitIndex = new CommitIndex(settings, node, connections);
+    }
+
+    /** Records the commit index that has arrived with an answer of the leader. */
+    void learn(Committed leader) {
+        commitIndex.learn(leader);
+    }
+
+    /** Makes this member apply the entries that the leader has committed, without waiting for them. */
+    public void catchUp() {
+        commitIndex.catchUp();
     }
 
     /**
@@ -133,7 +146,7 @@ public final class Reads {
             } else if (!mayWait(deadline)) {
                 return false;
             } else if (System.nanoTime() - next >= 0) {
-                node.fetchCommitIndex();
+                catchUp();
                 next = System.nanoTime() + pause;
                 pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
             }

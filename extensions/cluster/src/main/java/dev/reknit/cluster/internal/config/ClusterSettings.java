@@ -1,7 +1,6 @@
 package dev.reknit.cluster.internal.config;
 
 import dev.reknit.cluster.ClusterCode;
-import dev.reknit.cluster.ClusterEvent;
 import dev.reknit.cluster.internal.protocol.Peer;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.Values;
@@ -132,20 +131,18 @@ public record ClusterSettings(
         return members(settings).size() < 2 && settings.choice(ROLE, Role.VOTER) == Role.VOTER;
     }
 
-    /** Returns the warning for a store that is not replicated although it is configured as a member; otherwise null. */
-    public static ClusterEvent.@Nullable Troubled aloneByMistake(StoreSettings settings) {
+    /**
+     * Returns the key of the setting whose absence would make a member of a cluster acknowledge calls alone; null if the
+     * store is meant to run alone.
+     */
+    public static @Nullable String aloneByMistake(StoreSettings settings) {
         String type = settings.text("type", "");
         String self = settings.text(MEMBER, "");
-        String missing;
+        String prefix = "reknit.store." + settings.name() + ".";
         if (type.isEmpty() && !settings.text(MEMBERS, "").isEmpty()) {
-            missing = "type";
-        } else if (type.equals(TYPE) && !self.isEmpty() && !members(settings).containsKey(self)) {
-            missing = MEMBERS;
-        } else {
-            return null;
+            return prefix + "type";
         }
-        Notice notice = ClusterCode.CLUSTER_RUNS_ALONE.with("reknit.store." + settings.name() + "." + missing);
-        return new ClusterEvent.Troubled(settings.name(), self, notice.text());
+        return type.equals(TYPE) && !self.isEmpty() && !members(settings).containsKey(self) ? prefix + MEMBERS : null;
     }
 
     private static String voterAddress(StoreSettings settings, Map<String, String> members, String self) {

@@ -84,11 +84,12 @@ public final class Health {
         return hasQuorum() && fault().isEmpty();
     }
 
-    /**
-     * Returns whether this member is ready. A stopped object does not affect readiness, because the member still serves
-     * the other objects, and a rolling update must be able to proceed.
-     */
     public boolean isReady() {
+        return isCaughtUp() && fault().isEmpty();
+    }
+
+    /** Returns whether this member is in service and has the leader's entries, even if an object has stopped. */
+    public boolean isCaughtUp() {
         return hasQuorum() && serverFault().isEmpty() && sampled == node.machine() && progress.isCaughtUp();
     }
 

@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A call in the log waits until its outcome is recorded, which is called a <i>decision</i> ({@link Decisions}).
- *   <li>The member that submitted the first waiting call executes all waiting calls. It appends a proposal
- *       ({@code Trials}) with their results, a fingerprint of their effect, and the state if that is small. If no
- *       proposal arrives, another member makes one.
+ *   <li>The leader executes all waiting calls. It appends a proposal ({@code Trials}) with their results, a fingerprint
+ *       of their effect, and the state if that is small. The member that submitted the first waiting call does so
+ *       instead if the leader's instance is missing or busy, or gives that call no result for the log. If no proposal
+ *       arrives, another member makes one.
  *   <li>The first proposal in the log is the decision, and callers get its results. So a majority has the outcome on
  *       disk before a call returns.
  *   <li>Every other instance executes the calls, and commits them only if their effect matches the fingerprint. The
@@ -51,8 +52,8 @@ public final class Outcomes implements Calls.OutcomeWaits {
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
-     * How long a waiting caller or reader lets the member that submitted the first undecided call make the proposal,
-     * before this member takes over.
+     * How long a waiting caller or reader lets the leader, or the member that submitted the first undecided call, make
+     * the proposal before this member takes over.
      */
     private static final long TAKEOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -142,6 +143,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
 
     @Override
     public void awaitOutcome(Member object, CompletableFuture<?> outcome, String method) {
+        state.with(state.find(object), ObjectState::proposeIfDue);
         try {
             await(object, node.machine().place(), outcome, OPERATION);
         } catch (NoQuorumException undecided) {
@@ -179,11 +181,11 @@ public final class Outcomes implements Calls.OutcomeWaits {
             } else if (object.hasGap()) {
                 fillGaps(List.of(object));
             } else if (object.isOverdue(TAKEOVER_NANOS)) {
-                state.with(object, ObjectState::propose);
+                state.with(object, ObjectState::takeOver);
             }
             Futures.await(progress, pause);
             if (!progress.isDone() && !live.isWorking()) {
-                node.fetchCommitIndex(); // The proposal of another member may be committed already.
+                reads.catchUp(); // The proposal of another member may be committed already.
             }
         }
     }
@@ -224,7 +226,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
      */
     public void maintain() {
         state.changed(each -> each.isOverdue(IDLE_TAKEOVER_NANOS))
-                .forEach(each -> state.with(each, ObjectState::propose));
+                .forEach(each -> state.with(each, ObjectState::takeOver));
         List<Member> differing = state.changed(each -> each.takeDifference(state.millis())).stream()
                 .map(ObjectState::object)
                 .toList();

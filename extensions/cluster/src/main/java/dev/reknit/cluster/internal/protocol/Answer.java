@@ -8,10 +8,9 @@ import java.util.List;
 /**
  * The leader's reply to the member that has sent an entry.
  *
- * @param index of the entry
- * @param result the encoded result of a call. Empty unless the leader has just executed the call without an exception,
- *     which it does only while the protocol records no outcomes. For a {@link Command.Batch}, the result of each
- *     command, prefixed by its length
+ * @param index of the entry; for the calls of another member, a committed entry at or after their decisions
+ * @param result the encoded result of a call; empty if the leader does not have it. For a {@link Command.Batch}, the
+ *     result of each command, prefixed by its length
  */
 public record Answer(long index, byte[] result) {
     /**

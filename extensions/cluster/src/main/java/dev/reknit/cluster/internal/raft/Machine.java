@@ -204,7 +204,7 @@ public final class Machine extends BaseStateMachine {
         advance();
     }
 
-    /** Returns an empty reply. Queries are used only by {@link Node#fetchCommitIndex}. */
+    /** Returns an empty reply. Queries are used only by {@link Node#requestHeartbeat}. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);

@@ -3,6 +3,7 @@ package dev.reknit.cluster.internal.raft;
 import dev.reknit.cluster.internal.config.ClusterSettings;
 import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.protocol.Command;
+import dev.reknit.cluster.internal.protocol.Committed;
 import dev.reknit.cluster.internal.protocol.LogEnd;
 import dev.reknit.cluster.internal.protocol.Peer;
 import dev.reknit.cluster.internal.protocol.Report;
@@ -70,6 +71,7 @@ public final class Node implements AutoCloseable {
     private volatile Peer self;
     private volatile Machine machine;
     private volatile @Nullable RaftServer server;
+    private volatile @Nullable FollowerCommits commits;
 
     /** Describes the damage to this member's files; null if there is none. */
     private volatile @Nullable String damage;
@@ -102,6 +104,11 @@ public final class Node implements AutoCloseable {
 
     /** Starts or restarts the server. It stays stopped if it is fenced, or has damaged files or a storage failure. */
     public synchronized void start() throws IOException {
+        try {
+            commits = new FollowerCommits(RaftServer.class.getClassLoader());
+        } catch (ReflectiveOperationException reportedByRatisCheck) {
+            throw new IOException(reportedByRatisCheck);
+        }
         tryStart();
         if (damage != null) {
             // Try again: a full disk looks like damage if space was freed before the disk was probed.
@@ -448,14 +455,32 @@ public final class Node implements AutoCloseable {
                 .thenApply(reply -> check(reply).getMessage().getContent().toByteArray());
     }
 
-    /**
-     * Fetches the commit index from the leader, which a follower would otherwise learn with the next entry or
-     * heartbeat.
-     */
-    public void fetchCommitIndex() {
-        if (!leads()) {
-            var unused = submit(RaftClientRequest.readRequestType(), Message.EMPTY);
+    /** Returns this member's commit index, for a follower. */
+    public Committed commitIndex() {
+        RaftServer.Division member = member();
+        return member == null
+                ? Committed.NONE
+                : new Committed(
+                        member.getRaftLog().getLastCommittedIndex(),
+                        member.getInfo().getCurrentTerm());
+    }
+
+    /** Lets this follower apply the entries that the leader has reported as committed, as far as it has them. */
+    public void commit(Committed leader) {
+        RaftServer.Division member = member();
+        FollowerCommits current = commits;
+        if (member != null
+                && current != null
+                && !member.getInfo().isLeader()
+                && machine.getLifeCycleState().isRunning()
+                && !machine.awaitsTruncation(leader.index())) {
+            current.advance(member, leader);
         }
+    }
+
+    /** Makes a leader with an older release send a heartbeat, which carries the commit index. */
+    public void requestHeartbeat() {
+        var unused = submit(RaftClientRequest.readRequestType(), Message.EMPTY);
     }
 
     private CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type, Message message) {

@@ -94,6 +94,10 @@ public final class RatisCheck {
         Map<String, Callable<Boolean>> all = new LinkedHashMap<>();
         all.put("the messages that append entries", RatisCheck::appendsAreInterceptable);
         all.put("how the log writer awaits a truncation", () -> awaitsTruncations(ratis));
+        all.put("how a follower updates its commit index", () -> {
+            var unused = new FollowerCommits(ratis);
+            return true;
+        });
         all.put("the names of the metadata files", () -> hasMetadataFiles(ratis));
         all.put("the names and headers of the log files", RatisCheck::hasLogFiles);
         return all;

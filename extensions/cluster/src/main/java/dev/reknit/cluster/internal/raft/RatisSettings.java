@@ -90,8 +90,8 @@ public final class RatisSettings {
         RaftServerConfigKeys.RetryCache.setExpiryTime(to, TimeDuration.valueOf(2, TimeUnit.SECONDS));
         // By default, a server that was paused for a minute closes permanently.
         RaftServerConfigKeys.setCloseThreshold(to, TimeDuration.valueOf(1, TimeUnit.DAYS));
-        // Reknit uses the reads of Ratis only to fetch the commit index; see QuorumReads. A leader lease would depend
-        // on clocks.
+        // Reknit uses the reads of Ratis only to trigger a heartbeat; see QuorumReads. A leader lease would depend on
+        // clocks.
         RaftServerConfigKeys.Read.setOption(to, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(to, false);
     }

@@ -16,8 +16,18 @@ public enum Request {
     REPORT,
     /** Returns the member's {@code LogEnd}. */
     END,
-    /** Asks the leader to append a {@code Command}, and returns an {@code Answer}. */
+    /**
+     * Asks the leader to append a {@code Command}, and to propose the outcomes of its calls. Returns a {@code Committed}
+     * and an {@code Answer}.
+     */
+    SUBMIT,
+    /**
+     * Asks the leader to append a {@code Command}, and returns an {@code Answer}. Used with older releases, which do not
+     * support {@link #SUBMIT}.
+     */
     APPEND,
+    /** Returns the member's {@code Committed}. */
+    COMMITTED,
     /** Asks the leader to admit a voting member. */
     ADMIT,
     /** Asks the leader to admit a non-voting member. */

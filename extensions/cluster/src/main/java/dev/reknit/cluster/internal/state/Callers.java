@@ -14,21 +14,47 @@ import org.jspecify.annotations.Nullable;
  */
 final class Callers {
     private final NavigableMap<Long, Caller> byPlace = new TreeMap<>();
+    private final StateListener listener;
 
     /** A waiting caller. {@code threw} is null until the log records whether the call threw. */
     private record Caller(
             Command.Call call,
+            boolean forwarded,
             BiConsumer<Replica, @Nullable Outcome> done,
             @Nullable Boolean threw) {}
 
-    void add(long place, Command.Call call, BiConsumer<Replica, @Nullable Outcome> done) {
-        byPlace.put(place, new Caller(call, done, null));
+    Callers(StateListener listener) {
+        this.listener = listener;
     }
 
-    /** Returns the call at a place, or null if no such call is waiting. */
-    Command.@Nullable Call call(long place) {
+    void add(long place, Command.Call call, BiConsumer<Replica, @Nullable Outcome> done) {
+        byPlace.put(place, new Caller(call, listener.acceptForwarded(call), done, null));
+    }
+
+    /** As {@link StateListener#mustPropose}, for the call at a place. */
+    boolean mustPropose(long place) {
         Caller caller = byPlace.get(place);
-        return caller == null ? null : caller.call;
+        return caller != null && listener.mustPropose(caller.call);
+    }
+
+    /** Returns whether another member has asked this one to propose the outcome of the call at a place. */
+    boolean isForwarded(long place) {
+        Caller caller = byPlace.get(place);
+        return caller != null && caller.forwarded && listener.proposesForOthers();
+    }
+
+    boolean isOwn(long place) {
+        Caller caller = byPlace.get(place);
+        return caller != null && listener.isOwn(caller.call);
+    }
+
+    /** Stops the members that have forwarded calls from waiting for this member's proposal. */
+    void declineForwarded() {
+        for (Caller each : byPlace.values()) {
+            if (each.forwarded) {
+                listener.declined(each.call);
+            }
+        }
     }
 
     /** Delivers the outcome that the instance computed to the caller, unless that outcome contradicts the log. */
@@ -43,13 +69,15 @@ final class Callers {
      * Passes the results of a decision to the callers. Exceptions are not stored in the log, so the caller of a failed
      * call gets the exception that the local instance throws.
      */
-    void decided(Command.Decide decision, StateListener listener) {
+    void decided(Command.Decide decision) {
         for (Command.Decide.Result each : decision.results()) {
             Caller caller = byPlace.remove(each.place());
-            if (caller != null && each.encoded().length > 0) {
-                listener.decided(caller.call, each.encoded());
-            } else if (caller != null) {
-                byPlace.put(each.place(), new Caller(caller.call, caller.done, each.threw()));
+            if (caller == null) {
+                continue;
+            }
+            listener.decided(caller.call, each.encoded());
+            if (each.encoded().length == 0) {
+                byPlace.put(each.place(), new Caller(caller.call, false, caller.done, each.threw()));
             }
         }
     }

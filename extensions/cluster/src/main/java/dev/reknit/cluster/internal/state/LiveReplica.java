@@ -33,6 +33,9 @@ public final class LiveReplica {
      */
     private static final long LOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** How long the calls of other members wait for a worker that a method of the application keeps from the lock. */
+    private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private static final CompletableFuture<Boolean> IDLE = CompletableFuture.completedFuture(true);
     private static final Executor WORKERS = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "reknit-cluster-backlog");
@@ -50,6 +53,9 @@ public final class LiveReplica {
 
     /** Whether a worker holds the instance's lock. */
     private volatile boolean working;
+
+    /** The time at which the last worker was started. */
+    private volatile long startedNanos;
 
     /** The call that a proposal is executing; null if there is none. */
     private volatile @Nullable Execution execution;
@@ -115,6 +121,7 @@ public final class LiveReplica {
 
     private void startWorker(Replica replica) {
         if (!isBusy()) {
+            startedNanos = System.nanoTime();
             drained = new CompletableFuture<>();
             WORKERS.execute(() -> replica.exclusively(() -> work(replica)));
         }
@@ -163,6 +170,11 @@ public final class LiveReplica {
     /** Returns whether a worker holds the instance's lock. Needs no lock. */
     public boolean isWorking() {
         return working;
+    }
+
+    /** Returns whether a worker holds the instance's lock, or was started a moment ago. Needs no lock. */
+    public boolean isAdvancing() {
+        return working || (isBusy() && System.nanoTime() - startedNanos < BLOCKED_NANOS);
     }
 
     /** Returns whether tasks wait for a method of the application to release the instance's lock. Needs no lock. */

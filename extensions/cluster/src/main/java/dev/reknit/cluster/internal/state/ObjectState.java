@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +59,7 @@ public final class ObjectState {
     private final CallHistory history;
     private final List<TimedCall> later;
     private final Decisions decisions;
-    private final Callers callers = new Callers();
+    private final Callers callers;
     private final boolean original;
     /** The size of the state when it was last encoded. */
     private int stateBytes;
@@ -99,6 +101,11 @@ public final class ObjectState {
     /** The time since which the first undecided call has been next in line for a decision. */
     private volatile long undecidedNanos = System.nanoTime();
 
+    /** The last call whose proposal this member has taken over, and the last that it has left to the caller's member. */
+    private long takenOver = -1;
+
+    private long declined = -1;
+
     /** Whether the instance has failed to reproduce an outcome since the last such failure was reported. */
     private boolean differs;
 
@@ -127,7 +134,8 @@ public final class ObjectState {
         public String toString() {
             return Messages.text(object) + " has stopped on this member, which cannot "
                     + (index == 0 ? "read the state" : "apply the call of entry " + index) + " (" + why.getMessage()
-                    + "). If other members run a newer version of the application, update this one"
+                    + "). If other members run a newer version of the application, update this one. If the cause is"
+                    + " local, such as a lack of memory, restart it"
                     + (index == 0 ? "" : ". Only if no member can apply it: reknit cluster PID skip " + index);
         }
     }
@@ -155,6 +163,7 @@ public final class ObjectState {
     ObjectState(Member object, Saved from, boolean original, StateListener listener) {
         this.object = object;
         this.listener = listener;
+        this.callers = new Callers(listener);
         this.original = original;
         this.history = new CallHistory(from);
         this.later = history.later;
@@ -354,7 +363,7 @@ public final class ObjectState {
         List<TimedCall> calls = List.copyOf(later.subList(reached, history.countUpTo(recorded.last())));
         List<Outcome> outcomes = new ArrayList<>();
         try {
-            if (Trials.reproduce(replica, calls, recorded, outcomes)) {
+            if (Trials.reproduce(replica, calls, callers::isOwn, recorded, outcomes)) {
                 pass(instance, replica, outcomes);
                 return true;
             }
@@ -414,18 +423,20 @@ public final class ObjectState {
 
     // ---- decisions
 
-    /** Marks a call as the first undecided call. The member that submitted the call proposes its outcome. */
+    /** Marks a call as the first undecided call. */
     private void awaitDecision(long place) {
         undecidedNanos = System.nanoTime();
         decisions.undecidedFrom(place);
-        proposeIfOwn();
+        proposeIfDue();
     }
 
-    private void proposeIfOwn() {
-        Command.Call first = callers.call(decisions.undecidedFrom());
-        if (first != null && listener.isAwaited(first)) {
-            propose();
-        }
+    private boolean mustPropose() {
+        return takenOver == decisions.undecidedFrom() || callers.mustPropose(decisions.undecidedFrom());
+    }
+
+    private boolean isProposalDue() {
+        return mustPropose()
+                || (declined != decisions.undecidedFrom() && callers.isForwarded(decisions.undecidedFrom()));
     }
 
     /** Returns whether the instance has waited longer than a limit for the decision of a call. Needs no lock. */
@@ -434,14 +445,22 @@ public final class ObjectState {
         return undecided != Decisions.NONE && haltedAt == undecided && System.nanoTime() - undecidedNanos > limitNanos;
     }
 
+    /** Proposes the outcome of the undecided calls, because the member that should have done so has not. */
+    public void takeOver() {
+        takenOver = decisions.undecidedFrom();
+        proposeIfDue();
+    }
+
     /**
-     * Proposes the outcome of the undecided calls, if the instance has executed all earlier calls. The proposal runs on
-     * a worker, so that the calls see neither the interrupt flag nor the thread locals of a caller.
+     * Proposes the outcome of the undecided calls, if the first of them is up to this member. The proposal runs on a
+     * worker, so that the calls see neither the interrupt flag nor the thread locals of a caller.
      */
-    public void propose() {
+    public void proposeIfDue() {
         LiveReplica instance = live;
-        if (instance != null && isUsable()) {
+        if (instance != null && isUsable() && isProposalDue()) {
             instance.propose(replica -> propose(instance, replica));
+        } else {
+            callers.declineForwarded();
         }
     }
 
@@ -450,24 +469,30 @@ public final class ObjectState {
      * uncommitted until the log has decided, so they are executed only once.
      */
     private void propose(LiveReplica instance, Replica replica) {
-        List<TimedCall> undecided;
-        int maxStateBytes;
+        Trials.Task task;
         synchronized (instance.monitor()) {
             if (retired
                     || live != instance
                     || !advance(instance, replica, history.lastIndex())
                     || nextPlace() == Decisions.NONE
-                    || nextPlace() != decisions.undecidedFrom()) {
+                    || nextPlace() != decisions.undecidedFrom()
+                    || !isProposalDue()) {
+                callers.declineForwarded();
                 return;
             }
-            undecided = List.copyOf(later.subList(reached, Math.min(later.size(), reached + MAX_PROPOSED_CALLS)));
+            List<TimedCall> undecided =
+                    List.copyOf(later.subList(reached, Math.min(later.size(), reached + MAX_PROPOSED_CALLS)));
             int limit = decisions.isDiffering(undecided.get(0).millis())
                     ? MAX_LOGGED_BYTES_WHILE_DIFFERING
                     : MAX_LOGGED_BYTES;
-            maxStateBytes = stateBytes <= limit && !saveFailed ? limit : 0;
+            Set<Long> own = undecided.stream()
+                    .map(TimedCall::index)
+                    .filter(callers::isOwn)
+                    .collect(Collectors.toSet());
+            task = new Trials.Task(undecided, own, !mustPropose(), stateBytes <= limit && !saveFailed ? limit : 0);
         }
         try {
-            Trials.propose(replica, undecided, maxStateBytes, instance::executing, proposal -> {
+            Trials.propose(replica, task, instance::executing, proposal -> {
                 instance.executing(Decisions.NONE);
                 listener.propose(proposal.decision());
                 synchronized (instance.monitor()) {
@@ -475,10 +500,16 @@ public final class ObjectState {
                 }
             });
         } catch (RuntimeException | LinkageError | VirtualMachineError failure) {
+            long first = task.calls().get(0).index();
             synchronized (instance.monitor()) {
                 // Another member may have decided the calls meanwhile.
-                if (!retired && decisions.undecidedFrom() == undecided.get(0).index()) {
-                    stop(undecided.get(0).index(), failure);
+                if (!retired && decisions.undecidedFrom() == first) {
+                    if (task.forOthers()) {
+                        declined = first;
+                    } else {
+                        stop(first, failure);
+                    }
+                    callers.declineForwarded();
                     advanceSoon();
                 }
             }
@@ -509,7 +540,7 @@ public final class ObjectState {
         RecordedOutcome outcome = decision.outcome();
         long next = history.placeAt(first + results.size());
         decisions.record(outcome);
-        callers.decided(decision, listener);
+        callers.decided(decision);
         if (outcome.hasState() && (isPassive() || !isUsable())) {
             rewrite(outcome.state(), outcome.last());
             endDivergence();
@@ -680,7 +711,7 @@ public final class ObjectState {
         standInFailed = false;
         decisions.undecidedFrom(history.placeAt(history.countUpTo(first - 1)));
         reload();
-        proposeIfOwn();
+        proposeIfDue();
         return true;
     }
 
@@ -704,7 +735,7 @@ public final class ObjectState {
         rewrite(other.state(), other.index());
         endDivergence();
         advanceSoon();
-        proposeIfOwn();
+        proposeIfDue();
         return true;
     }
 

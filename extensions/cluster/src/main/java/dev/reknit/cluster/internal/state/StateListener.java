@@ -17,13 +17,31 @@ public interface StateListener {
      */
     boolean made(Call call, Outcome outcome, @Nullable Replica replica);
 
-    /** Called when the log has recorded the result of a call. */
+    /** Called when the log has recorded the outcome of a call. The result is empty if the log does not contain it. */
     default void decided(Call call, byte[] result) {}
 
-    /** Returns whether a caller in this process waits for a call. */
-    default boolean isAwaited(Call call) {
+    /** Returns whether this process has submitted a call. */
+    default boolean isOwn(Call call) {
         return false;
     }
+
+    /** Returns whether a caller in this process waits for this member to propose the outcome of a call. */
+    default boolean mustPropose(Call call) {
+        return false;
+    }
+
+    /** Called when an instance gets a call. Returns whether another member has asked this one for its outcome. */
+    default boolean acceptForwarded(Call call) {
+        return false;
+    }
+
+    /** Returns whether this member still proposes the outcomes of forwarded calls. */
+    default boolean proposesForOthers() {
+        return true;
+    }
+
+    /** Called when this member leaves the outcome of a forwarded call to the caller's member. */
+    default void declined(Call call) {}
 
     /** Appends a proposal, and waits a limited time until it is applied here. Is called without the monitor. */
     default void propose(Command.Decide proposal) {}

@@ -11,7 +11,9 @@ import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
 import dev.reknit.runtime.store.ReplicatedStore.Trial;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +30,14 @@ public final class Trials {
 
     private Trials() {}
 
-    /** This version of the application cannot execute a call. The trial was rolled back. */
+    /** This member cannot execute a call, or cannot propose its outcome for another. The trial was rolled back. */
     static final class Unexecutable extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private final long place;
 
-        private Unexecutable(long place, Throwable cause) {
-            super(cause);
+        private Unexecutable(long place, @Nullable Throwable cause) {
+            super(null, cause, false, false);
             this.place = place;
         }
 
@@ -53,39 +55,48 @@ public final class Trials {
     record Proposal(Command.Decide decision, List<Outcome> outcomes, int stateBytes) {}
 
     /**
+     * The calls for which an outcome is needed.
+     *
+     * @param own the places of the calls that this process has submitted
+     * @param forOthers whether the proposal ends before another member's call that throws, or whose result does not fit
+     *     into the log. Its caller can get that outcome only from its own member, whose code may compute another one
+     * @param maxStateBytes the size of the largest state that the proposal includes; 0 to skip encoding the state
+     */
+    record Task(List<TimedCall> calls, Set<Long> own, boolean forOthers, int maxStateBytes) {}
+
+    /**
      * Executes a prefix of the calls, at least one call, and commits them if their proposal is accepted.
      *
-     * @param maxStateBytes the size of the largest state that the proposal includes; 0 to skip encoding the state
      * @param executing receives the place of each call before the call is executed
      */
-    static void propose(
-            Replica replica,
-            List<TimedCall> calls,
-            int maxStateBytes,
-            LongConsumer executing,
-            Predicate<Proposal> isAccepted) {
+    static void propose(Replica replica, Task task, LongConsumer executing, Predicate<Proposal> isAccepted) {
         try {
-            boolean unused = replica.tentatively(
-                    trial -> isAccepted.test(proposal(replica, trial, calls, maxStateBytes, executing)));
+            boolean unused = replica.tentatively(trial -> isAccepted.test(proposal(replica, trial, task, executing)));
         } catch (Unexecutable call) {
-            List<TimedCall> before =
-                    calls.stream().takeWhile(each -> each.index() < call.place).toList();
+            List<TimedCall> before = task.calls.stream()
+                    .takeWhile(each -> each.index() < call.place)
+                    .toList();
             if (before.isEmpty() || replica.isSpoiled()) {
                 throw call;
             }
-            propose(replica, before, maxStateBytes, executing, isAccepted);
+            propose(replica, new Task(before, task.own, task.forOthers, task.maxStateBytes), executing, isAccepted);
         }
     }
 
-    private static Proposal proposal(
-            Replica replica, Trial trial, List<TimedCall> calls, int maxStateBytes, LongConsumer executing) {
+    private static Proposal proposal(Replica replica, Trial trial, Task task, LongConsumer executing) {
+        List<TimedCall> calls = task.calls;
+        int maxStateBytes = task.maxStateBytes;
         List<Command.Decide.Result> results = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         for (int bytes = 0; results.size() < calls.size() && bytes < MAX_RESULT_BYTES; ) {
             TimedCall call = calls.get(results.size());
             executing.accept(call.index());
-            Outcome outcome = make(trial, call);
+            boolean own = task.own.contains(call.index());
+            Outcome outcome = make(trial, call, own);
             Command.Decide.Result result = result(replica, call, outcome);
+            if (task.forOthers && !own && result.encoded().length == 0) {
+                throw new Unexecutable(call.index(), null);
+            }
             bytes += result.encoded().length;
             results.add(result);
             outcomes.add(outcome);
@@ -123,11 +134,17 @@ public final class Trials {
     /**
      * Executes the calls of a recorded outcome, and rolls them back unless their effect matches that outcome.
      *
+     * @param own tests whether this process has submitted the call at a place
      * @param outcomes receives this instance's outcome of each call
      */
-    static boolean reproduce(Replica replica, List<TimedCall> calls, RecordedOutcome recorded, List<Outcome> outcomes) {
+    static boolean reproduce(
+            Replica replica,
+            List<TimedCall> calls,
+            LongPredicate own,
+            RecordedOutcome recorded,
+            List<Outcome> outcomes) {
         return replica.tentatively(trial -> {
-            calls.forEach(each -> outcomes.add(make(trial, each)));
+            calls.forEach(each -> outcomes.add(make(trial, each, own.test(each.index()))));
             return trial.matches(recorded.fingerprint());
         });
     }
@@ -144,7 +161,7 @@ public final class Trials {
         for (RecordedOutcome each : recorded) {
             List<TimedCall> calls =
                     left.stream().takeWhile(call -> call.index() <= each.last()).toList();
-            if (!reproduce(standIn, calls, each, new ArrayList<>())) {
+            if (!reproduce(standIn, calls, place -> false, each, new ArrayList<>())) {
                 break;
             }
             left = left.subList(calls.size(), left.size());
@@ -153,9 +170,9 @@ public final class Trials {
         return reached == saved.index() || standIn.isSpoiled() ? null : new Saved(standIn.save(), reached, List.of());
     }
 
-    private static Outcome make(Trial trial, TimedCall call) {
+    private static Outcome make(Trial trial, TimedCall call, boolean own) {
         try {
-            return trial.make(call.call(), call.millis());
+            return own ? trial.make(call.call(), call.millis()) : trial.makeForAnother(call.call(), call.millis());
         } catch (RuntimeException | LinkageError | VirtualMachineError failure) {
             throw new Unexecutable(call.index(), failure);
         }

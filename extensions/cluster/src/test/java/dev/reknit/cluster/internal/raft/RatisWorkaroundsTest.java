@@ -292,7 +292,7 @@ class RatisWorkaroundsTest {
         assertThat(RatisCheck.run(ratisWithout("nothing")))
                 .singleElement()
                 .satisfies(each -> assertThat(each.text()).contains("CLUSTER_RATIS_UNTESTED", "ratis-server 9.9"));
-        for (String each : List.of("TruncateLog", "RaftStorageDirectoryImpl")) {
+        for (String each : List.of("TruncateLog", "RaftServerImpl", "RaftStorageDirectoryImpl")) {
             assertThatThrownBy(() -> RatisCheck.run(ratisWithout(each)))
                     .hasMessageContainingAll("ratis-server 9.9", "Use version " + RatisCheck.TESTED_VERSION);
         }

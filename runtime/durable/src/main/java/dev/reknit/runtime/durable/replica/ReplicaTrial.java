@@ -34,6 +34,16 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
     }
 
     @Override
+    public Outcome makeForAnother(byte[] call, long millis) {
+        replica.forAnother(true);
+        try {
+            return make(call, millis);
+        } finally {
+            replica.forAnother(false);
+        }
+    }
+
+    @Override
     public byte[] fingerprint() {
         return fingerprint(null);
     }

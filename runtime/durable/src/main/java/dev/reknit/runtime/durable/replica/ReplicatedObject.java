@@ -65,6 +65,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** Whether a journaled call is running. Guarded by the object's lock. */
     private boolean making;
 
+    /** Whether the running call is that of another process. Guarded by the object's lock. */
+    private boolean forAnother;
+
     private @Nullable CheckpointGate trials;
 
     /** The reason why the object rejects calls; null while it is in use. */
@@ -266,6 +269,15 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     @Override
     public boolean isReplicated() {
         return true;
+    }
+
+    @Override
+    public boolean reportsRollback() {
+        return !forAnother;
+    }
+
+    void forAnother(boolean value) {
+        forAnother = value;
     }
 
     @Override
