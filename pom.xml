@@ -88,6 +88,7 @@
         <microprofile-fault-tolerance.version>4.1.2</microprofile-fault-tolerance.version>
         <picocli.version>4.7.7</picocli.version>
         <postgresql.version>42.7.15</postgresql.version>
+        <h2.version>2.3.232</h2.version>
         <spring-boot.version>4.2.0</spring-boot.version>
         <jackson.version>2.22.4</jackson.version>
 

@@ -15,7 +15,6 @@
         <smoke.phase>${verify.phase}</smoke.phase>
         <forkCount>${test.jvms}</forkCount>
         <agroal.version>3.2.1</agroal.version>
-        <h2.version>2.3.232</h2.version>
         <spring.version>7.0.10</spring.version>
     </properties>
 

@@ -10,6 +10,7 @@ module dev.reknit.store {
     exports dev.reknit.runtime.store.internal to
             dev.reknit.backup,
             dev.reknit.durable,
+            dev.reknit.jdbc,
             dev.reknit.shipping;
 
     uses dev.reknit.runtime.store.FolderLocator;

@@ -1,27 +1,21 @@
 package dev.reknit.cli.command;
 
-import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.copy.Copier;
+import dev.reknit.cli.copy.Inventory;
 import dev.reknit.cli.exit.ExitCode;
-import dev.reknit.cli.inspect.Findings;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.render.FindingsReport;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.store.Folder;
-import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.Verification;
-import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,10 +28,10 @@ import picocli.CommandLine.Spec;
         name = "copy",
         mixinStandardHelpOptions = true,
         description = {
-            "Copies a store, which may be in use, into a new folder, and verifies the copy.",
-            "The copy contains every call acknowledged before it began. An encrypted store stays"
-                    + " encrypted; its keys allow a fuller verification.",
-            "An unfinished copy is reported as damaged, so it cannot be mistaken for a complete one."
+            "Copies a store between folders and databases, shared or not, and verifies the copy.",
+            "The copy contains every call acknowledged before it began, with pending messages and workflow runs. The"
+                    + " source is only read, and may be in use. An encrypted store stays encrypted.",
+            "An interrupted copy cannot be opened. Run the command again to finish it."
         })
 public final class CopyCommand implements Callable<Integer> {
     @Spec
@@ -53,101 +47,82 @@ public final class CopyCommand implements Callable<Integer> {
             description = "A new or empty folder, or a database URL followed by #NAME.")
     private String target = "copy";
 
+    @Option(
+            names = "--shared",
+            description = "Makes the copy a shared store, for applications with reknit.store.<name>.shared = on.")
+    private boolean shared;
+
+    @Option(
+            names = "--move",
+            description = "Declares that the copy replaces the source, which must not be in use, and is kept."
+                    + " Unfinished workflow runs then continue in the copy, instead of being paused.")
+    private boolean move;
+
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override
     public Integer call() throws IOException {
-        Path folder = new StorePlace(target).pathIfAny();
-        boolean isNew = folder != null && !Files.exists(folder);
-        Findings found = null;
-        try (Folder from = arguments.place().openToRead()) {
-            arguments.warnOfCluster(arguments.place());
-            if (folder != null) {
-                checkIsFolder(folder);
-            }
-            found = copied(from);
-        } finally {
-            if (found == null && folder != null && isNew) {
-                Files.deleteIfExists(folder.resolve("lock"));
-                Files.deleteIfExists(folder);
-            }
+        StorePlace to = new StorePlace(target);
+        arguments.warnOfCluster(arguments.place());
+        Copier.Result copy = new Copier(arguments.place(), to, arguments.keys(), move).copy(shared);
+        spec.commandLine().getOut().println(json ? Json.of(asMap(to, copy)) : asText(to, copy));
+        PrintWriter err = spec.commandLine().getErr();
+        Inventory inventory = copy.inventory();
+        if (inventory != null && inventory.isPaused()) {
+            err.println("The workflow runs of the copy are paused. To continue them: reknit runs "
+                    + (copy.files() == null ? Texts.argument(to.forCommand()) : "PID") + " resume");
         }
-        report(found.verification());
-        if (found.unknown() == null) {
+        if (copy.files() == null || copy.files().unknown() == null) {
             return 0;
         }
-        spec.commandLine()
-                .getErr()
-                .println("The checksums of the copy are right, but its objects were not checked. " + found.unknown());
+        err.println("The checksums of the copy are right, but its objects were not checked. "
+                + copy.files().unknown());
         return ExitCode.FOUND;
     }
 
-    /** Copies the store and verifies the copy. If either step fails, no copied file is left behind. */
-    private Findings copied(Folder from) throws IOException {
-        boolean isWhole = false;
-        try (Folder to = new StorePlace(target).create()) {
-            if (!to.list().isEmpty()) {
-                throw notFree(to.toString());
-            }
-            try {
-                Instant begun = Instant.ofEpochMilli(System.currentTimeMillis());
-                StoreCopy.make(from, to);
-                Findings found = Findings.of(to, arguments.keys());
-                History.of(from)
-                        .branch(History.Cause.COPY, found.verification().last(), begun)
-                        .saveIn(to);
-                isWhole = !found.isDamaged();
-                if (isWhole) {
-                    return found;
-                }
-                throw new CannotException("The store is damaged, and was not copied: "
-                        + found.damage().get(0) + ". See: reknit verify "
-                        + Texts.argument(arguments.place().toString()));
-            } finally {
-                if (!isWhole) {
-                    for (String each : to.list()) {
-                        to.delete(each);
-                    }
-                }
-            }
+    private static String asText(StorePlace to, Copier.Result copy) {
+        String heading = (copy.isNew() ? "copied to " : "already copied to ") + to + ": ";
+        Inventory inventory = copy.inventory();
+        if (inventory == null) {
+            return heading
+                    + FindingsReport.summary(
+                            Objects.requireNonNull(copy.files()).verification());
         }
+        return heading
+                + (copy.files() == null ? "a shared store with " : "an unshared store with ")
+                + count(inventory.objects(), "object")
+                + (inventory.runs() == 0
+                        ? ""
+                        : ", " + count(inventory.runs(), "workflow run") + " (" + inventory.unfinishedRuns()
+                                + " unfinished)")
+                + (inventory.messages() == 0 ? "" : ", " + count(inventory.messages(), "workflow message"));
     }
 
-    private static void checkIsFolder(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        if (!Files.isDirectory(folder)) {
-            throw new CannotException(folder + " is a file. Name a new or empty folder.");
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            if (files.anyMatch(each -> !each.endsWith("lock"))) {
-                throw notFree(folder.toString());
-            }
-        }
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    private static CannotException notFree(String place) {
-        return new CannotException("There is something in " + place + ". Name a new or empty folder.");
-    }
-
-    private void report(Verification found) {
-        PrintWriter out = spec.commandLine().getOut();
-        List<Long> checkpoints =
-                found.snapshots().stream().map(each -> each.number()).toList();
-        if (json) {
-            out.println(Json.of(Map.of(
-                    "copy",
-                    new StorePlace(target).toString(),
-                    "first",
-                    found.first(),
-                    "last",
-                    found.last(),
+    private static Map<String, Object> asMap(StorePlace to, Copier.Result copy) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("copy", to.toString());
+        map.put("shared", copy.files() == null);
+        if (copy.files() != null) {
+            Verification found = copy.files().verification();
+            map.put("first", found.first());
+            map.put("last", found.last());
+            map.put(
                     "checkpoints",
-                    checkpoints)));
-        } else {
-            out.println("copied to " + new StorePlace(target) + ": " + FindingsReport.summary(found));
+                    found.snapshots().stream().map(each -> each.number()).toList());
         }
+        Inventory inventory = copy.inventory();
+        if (inventory != null) {
+            map.put("objects", inventory.objects());
+            map.put("runs", inventory.runs());
+            map.put("unfinishedRuns", inventory.unfinishedRuns());
+            map.put("messages", inventory.messages());
+            map.put("paused", inventory.isPaused());
+        }
+        return map;
     }
 }

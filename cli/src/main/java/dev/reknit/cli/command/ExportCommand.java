@@ -1,19 +1,30 @@
 package dev.reknit.cli.command;
 
+import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Holdings;
 import dev.reknit.cli.inspect.ObjectState;
 import dev.reknit.cli.inspect.PointInTime;
 import dev.reknit.cli.inspect.StoredObject;
+import dev.reknit.cli.location.StoreArguments;
+import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.text.Texts;
+import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.StoredStates.StoredState;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.SharedStore.Member;
+import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,33 +63,71 @@ public final class ExportCommand implements Callable<Integer> {
 
     private boolean anyPending;
     private boolean anyMissing;
+    private boolean anyDamage;
 
     @Override
     public Integer call() {
-        try (StoreView store = object.view()) {
-            PrintWriter err = spec.commandLine().getErr();
-            boolean newest = at.equals(PointInTime.NEWEST);
-            Holdings holdings = Holdings.of(store, !newest);
-            StoredStates states = ObjectState.reader(store, at);
-            List<StoredObject> batch = new ArrayList<>();
-            object.select(holdings, each -> {
-                batch.add(each);
-                if (batch.size() == BATCH) {
-                    flush(batch, states, holdings, err);
+        PrintWriter err = spec.commandLine().getErr();
+        StorePlace place = object.wholeStore();
+        if (place.isShared()) {
+            exportShared(place, err);
+        } else {
+            try (StoreView store = object.view()) {
+                export(store, object::select, err);
+                anyDamage |= object.reportDamage(store, err) != 0;
+            }
+        }
+        boolean newest = at.equals(PointInTime.NEWEST);
+        if (anyPending && newest) {
+            err.println(
+                    "To include pending commands, have the application load these objects, then stop it cleanly or run:"
+                            + " reknit checkpoint PID");
+        }
+        return anyDamage || (anyMissing && newest) ? ExitCode.FOUND : 0;
+    }
+
+    /** Exports the objects of a shared store as of one moment. A damaged object does not affect the others. */
+    private void exportShared(StorePlace place, PrintWriter err) {
+        KeyProvider keys = object.keys();
+        try (SharedStoreLocator.Transaction transaction = place.readShared()) {
+            List<Member> selected = object.select(transaction.objects());
+            if (selected.size() > 1 && at.position() != Long.MAX_VALUE) {
+                throw new CannotException("Each object of a shared store has its own positions. Pass a time to --at,"
+                        + " or name one object.");
+            }
+            transaction.read(selected, (member, files) -> {
+                boolean isDamaged = true;
+                try (StoreView store = StoreArguments.view(files, keys)) {
+                    export(store, (holdings, to) -> holdings.all().forEach(to), err);
+                    isDamaged = StoreArguments.isDamaged(store);
+                } catch (StoreCorruptException damaged) {
+                    err.println(damaged.getMessage());
+                }
+                if (isDamaged) {
+                    anyDamage = true;
+                    err.println(Texts.object(new Identity(member.name(), member.key()))
+                            + " is damaged, and its latest changes are not shown. See: reknit verify "
+                            + Texts.argument(place.forCommand()));
                 }
             });
-            flush(batch, states, holdings, err);
-            String damage = holdings.damage();
-            if (damage != null) {
-                err.println(damage);
+        }
+    }
+
+    private void export(StoreView store, BiConsumer<Holdings, Consumer<StoredObject>> selection, PrintWriter err) {
+        Holdings holdings = Holdings.of(store, !at.equals(PointInTime.NEWEST));
+        StoredStates states = ObjectState.reader(store, at);
+        List<StoredObject> batch = new ArrayList<>();
+        selection.accept(holdings, each -> {
+            batch.add(each);
+            if (batch.size() == BATCH) {
+                flush(batch, states, holdings, err);
             }
-            if (anyPending && newest) {
-                err.println(
-                        "To include pending commands, have the application load these objects, then stop it cleanly or run:"
-                                + " reknit checkpoint PID");
-            }
-            return Math.max(
-                    object.reportDamage(store, err), damage != null || (anyMissing && newest) ? ExitCode.FOUND : 0);
+        });
+        flush(batch, states, holdings, err);
+        String damage = holdings.damage();
+        if (damage != null) {
+            anyDamage = true;
+            err.println(damage);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.SharedStore.Member;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -49,6 +50,27 @@ final class ObjectArguments extends StoreArguments {
                 + (fitting.isEmpty() ? objects.keySet() : fitting)
                         .stream().limit(MAX_NAMED).map(Identity::toString).collect(Collectors.joining(", "))
                 + ". All of them: reknit list " + Texts.argument(all.text()));
+    }
+
+    /** Returns the location of the whole store, also if that is shared. */
+    StorePlace wholeStore() {
+        return super.place();
+    }
+
+    /** Returns the matching objects of a shared store, in order. Throws if a name was given and none matches. */
+    List<Member> select(List<Member> objects) {
+        List<Member> fitting = objects.stream()
+                .map(each -> new Identity(each.name(), each.key()))
+                .filter(this::fits)
+                .sorted(Identity.ORDER)
+                .map(Identity::member)
+                .toList();
+        if (fitting.isEmpty() && name != null) {
+            throw new CannotException("There is no object " + name + (key == null ? "" : " " + Texts.quoted(key))
+                    + " in this store. See: reknit list "
+                    + Texts.argument(wholeStore().forCommand()));
+        }
+        return fitting;
     }
 
     /** Passes all matching objects to a consumer, in order. Throws if a name was given and no object matches. */

@@ -46,11 +46,22 @@ public final class SavedRuns implements RunReader {
             new TreeMap<>(Comparator.comparing(Id::name).thenComparing(Id::key));
     private final Map<Id, List<Unread>> unread = new HashMap<>();
     private final String holder;
+    private final RunStore.@Nullable Sink sink;
     private boolean paused;
 
     private record Id(String name, String key) {}
 
     public SavedRuns(Store store, Holdings holdings, StorePlace place) {
+        this(store, holdings, place, null);
+    }
+
+    /** Passes all runs and messages of a store, with their payloads, to a sink, and finishes the sink. */
+    public static void copy(Store store, Holdings holdings, StorePlace place, RunStore.Sink to) {
+        to.finish(new SavedRuns(store, holdings, place, to).isPaused());
+    }
+
+    private SavedRuns(Store store, Holdings holdings, StorePlace place, RunStore.@Nullable Sink sink) {
+        this.sink = sink;
         holder = holder(place.pathIfAny());
         List<Identity> shards = holdings.from(new Identity(SHARDS, null))
                 .takeWhile(each -> each.name().equals(SHARDS))
@@ -111,6 +122,9 @@ public final class SavedRuns implements RunReader {
         Map<StateNode, StateNode> owners = shard.map("owners");
         Map<Id, List<RunStore.Message>> messages = messages(shard);
         messages.forEach((id, sent) -> unread.put(id, Operations.unread(sent, List.of())));
+        if (sink != null) {
+            messages.values().forEach(each -> each.forEach(sink::add));
+        }
         for (StateNode each : shard.map("runs").values()) {
             Fields row = new Fields(state, each);
             StoredRun run = run(row);
@@ -119,6 +133,9 @@ public final class SavedRuns implements RunReader {
                     .elements().stream()
                             .map(record -> record(new Fields(state, record)))
                             .toList();
+            if (sink != null) {
+                sink.add(run, records);
+            }
             StoredRecord last = records.isEmpty() ? null : records.get(records.size() - 1);
             String owner = owners.containsKey(row.get("id")) ? holder : "";
             Id id = new Id(run.name(), run.key());
@@ -127,7 +144,7 @@ public final class SavedRuns implements RunReader {
         }
     }
 
-    /** Returns the messages of a shard, without their payloads. */
+    /** Returns the messages of a shard. */
     private static Map<Id, List<RunStore.Message>> messages(Fields shard) {
         Map<Id, List<RunStore.Message>> messages = new HashMap<>();
         for (StateNode ofKey : shard.has("letters") ? shard.map("letters").values() : List.<StateNode>of()) {
@@ -143,7 +160,7 @@ public final class SavedRuns implements RunReader {
                                 row.text("topic"),
                                 row.number("sent"),
                                 row.number("expires"),
-                                new byte[0]));
+                                row.text("payload").getBytes(StandardCharsets.ISO_8859_1)));
             }
         }
         return messages;

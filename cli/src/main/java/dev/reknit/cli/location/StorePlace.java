@@ -13,8 +13,11 @@ import dev.reknit.runtime.store.FolderLocator;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.SharedStore.Member;
+import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStoreLocator;
 import java.io.IOException;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +114,40 @@ public record StorePlace(Location location) {
                             objects.put(new Identity(object.name(), object.key()), new StorePlace(place)));
         }
         return objects;
+    }
+
+    /** Returns whether this is a whole shared store, even an empty one. */
+    public boolean isShared() {
+        return sharedLocator().filter(each -> each.isShared(text())).isPresent();
+    }
+
+    /** Returns the object of a shared store that this location names; null for any other location. */
+    public @Nullable Member sharedObject() {
+        return sharedLocator().map(each -> each.object(text())).orElse(null);
+    }
+
+    /** Begins to read this {@linkplain #isShared shared} store as of one moment. */
+    public SharedStoreLocator.Transaction readShared() {
+        return sharedLocator().orElseThrow().read(text());
+    }
+
+    /** As {@link SharedStoreLocator#write}, for a URL. */
+    public SharedStoreLocator.@Nullable Transaction writeShared() {
+        return sharedLocator().orElseThrow().write(text());
+    }
+
+    /** Describes a live process that uses the existing store; null if there is none. */
+    public @Nullable String user() throws IOException {
+        Path folder = pathIfAny();
+        return folder != null
+                ? StoreCopy.holder(folder)
+                : sharedLocator().orElseThrow().user(text());
+    }
+
+    private Optional<SharedStoreLocator> sharedLocator() {
+        return Parts.of(SharedStoreLocator.class, StorePlace.class.getClassLoader()).stream()
+                .filter(each -> each.knows(text()))
+                .findFirst();
     }
 
     public boolean hasSharedRuns(@Nullable KeyProvider keys) {

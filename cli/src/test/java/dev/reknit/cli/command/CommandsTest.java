@@ -238,6 +238,8 @@ class CommandsTest {
                             0, "copied to " + target + ": journal from position 1 to 19; 4 checkpoints intact\n", ""));
         }
         assertThat(Shelf.run("export", target)).isEqualTo(Shelf.run("export", folder));
+        assertThat(Shelf.run("copy", folder, target).out()).startsWith("already copied to " + target);
+        Files.delete(target.resolve("00000000000000000004.snapshot"));
         assertThat(Shelf.run("copy", folder, target).err())
                 .isEqualTo("reknit: There is something in " + target + ". Name a new or empty folder.\n");
         Files.delete(folder.resolve("00000000000000000004.snapshot"));

@@ -1,7 +1,7 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.jdbc.connection.Database;
-import dev.reknit.jdbc.connection.Drivers;
+import dev.reknit.jdbc.connection.StoreUrl;
 import dev.reknit.jdbc.folder.JdbcFolder;
 import dev.reknit.jdbc.folder.JdbcFolderView;
 import dev.reknit.jdbc.folder.ObjectName;
@@ -12,14 +12,12 @@ import dev.reknit.jdbc.shared.ObjectRows;
 import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.Places;
 import dev.reknit.jdbc.sql.Table;
-import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderLocator;
 import dev.reknit.runtime.store.FolderLocator.Held;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
-import java.sql.Driver;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,8 +29,6 @@ import java.util.Map;
  * @hidden Internal; not part of the API.
  */
 public final class JdbcFolderLocator implements FolderLocator {
-    private static final String DEFAULT = "default";
-
     /** For {@link java.util.ServiceLoader}. */
     public JdbcFolderLocator() {}
 
@@ -102,19 +98,10 @@ public final class JdbcFolderLocator implements FolderLocator {
     }
 
     static String name(String place) {
-        int mark = place.indexOf('#');
-        return mark < 0 ? DEFAULT : place.substring(mark + 1);
+        return new StoreUrl(place).name();
     }
 
     static Database connect(String place) {
-        int mark = place.indexOf('#');
-        String url = mark < 0 ? place : place.substring(0, mark);
-        List<Driver> drivers = Parts.of(Driver.class, JdbcFolderLocator.class.getClassLoader());
-        Driver driver = Drivers.find(drivers, url, "");
-        if (driver == null) {
-            throw new StoreException(
-                    "Cannot connect to " + Places.of(url) + ": " + Drivers.missing(drivers, url, ""), null);
-        }
-        return JdbcStore.connect(driver, url);
+        return new StoreUrl(place).connect();
     }
 }

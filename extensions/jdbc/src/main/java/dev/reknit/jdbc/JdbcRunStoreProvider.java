@@ -1,11 +1,13 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.shared.CopyTransaction;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Places;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
+import dev.reknit.jdbc.workflow.CopiedRuns;
 import dev.reknit.jdbc.workflow.PostgresRunStore;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.KeyProvider;
@@ -95,6 +97,11 @@ public final class JdbcRunStoreProvider implements RunStoreProvider, RunStoreLoc
         } catch (IOException e) {
             throw new StoreException("Cannot open the runs in " + Places.of(url) + ": " + e.getMessage() + ".", e);
         }
+    }
+
+    @Override
+    public @Nullable Copy copy(AutoCloseable transaction, @Nullable KeyProvider keys) {
+        return transaction instanceof CopyTransaction own ? new CopiedRuns(own, keys) : null;
     }
 
     private static @Nullable UUID find(Database database, String name) throws IOException {

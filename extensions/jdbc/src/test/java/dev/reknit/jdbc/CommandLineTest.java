@@ -157,9 +157,26 @@ class CommandLineTest {
         String copy = folder.resolve("copy").toString();
         assertThat(run(0, "copy", url, copy)).contains("copied to " + copy);
         assertThat(run(0, "copy", copy, url + "#back")).contains("copied to " + url + "#back");
-        assertThat(run(3, "copy", copy, url + "#back")).contains("There is something in jdbc:h2:mem:");
+        assertThat(run(0, "copy", copy, url + "#back")).contains("already copied to");
+        assertThat(deposits.applyAsLong(2, 100)).isEqualTo(107);
+        assertThat(run(3, "copy", url, url + "#back")).contains("There is something in jdbc:h2:mem:");
         Stores.of(environment).close();
         environment.configuration().set("reknit.store.default.name", "back");
+        assertThat(deposits.applyAsLong(1, 1)).isEqualTo(11);
+        assertThat(deposits.applyAsLong(2, 1)).isEqualTo(8);
+    }
+
+    @Test
+    void store_becomesShared_andIsExportedWhole(Environment environment) {
+        assertThat(run(0, "copy", url, url + "#many", "--shared")).contains("a shared store with 2 objects");
+        assertThat(run(0, "export", url + "#many"))
+                .hasLineCount(2)
+                .containsSubsequence("\"balance\":10", "\"balance\":7");
+        Stores.of(environment).close();
+        environment.configuration().set("reknit.store.default.shared", "on");
+        assertThatThrownBy(() -> deposits.applyAsLong(1, 1))
+                .hasMessageContaining("reknit copy URL#default URL#NEW --shared");
+        environment.configuration().set("reknit.store.default.name", "many");
         assertThat(deposits.applyAsLong(1, 1)).isEqualTo(11);
         assertThat(deposits.applyAsLong(2, 1)).isEqualTo(8);
     }

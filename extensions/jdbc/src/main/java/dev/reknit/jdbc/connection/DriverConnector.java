@@ -48,7 +48,7 @@ public final class DriverConnector {
         return Places.of(url);
     }
 
-    Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         try {
             Connection connection = driver.connect(url, (Properties) properties.clone());
             if (connection == null) {

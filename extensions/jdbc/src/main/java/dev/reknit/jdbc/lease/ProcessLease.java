@@ -31,7 +31,9 @@ public final class ProcessLease implements AutoCloseable {
     /** The value that {@code term()} returns when the lease may have expired. */
     public static final long EXPIRED = 0;
 
-    private static final String PREFIX = "process ";
+    /** The beginning of the name of each such lease. */
+    public static final String PREFIX = "process ";
+
     private static final long RETRY_MILLIS = 500;
 
     private final String name = PREFIX + UUID.randomUUID();

@@ -93,7 +93,7 @@ final class Acquisition {
                     row.movable(),
                     row.movable()
                             ? "It runs an older version of Reknit, and is still using the object. Try again, or stop it"
-                            : "Release it there, or obtain it there by Checkpoints.get, so that all processes can use it");
+                            : "Release it there, or obtain it there by Checkpoints.get or singleton, so that all processes can use it");
         }
         return null;
     }

@@ -83,7 +83,9 @@ public final class JdbcSharedStore implements VersionedStore {
             if (!migration.mark()) {
                 throw new StoreException(
                         "The store " + name + " in " + database + " was created for a single process, and cannot be"
-                                + " shared. Remove reknit.store.<name>.shared, or give this store another name there",
+                                + " shared. Convert it with: reknit copy URL#" + name
+                                + " URL#NEW --shared --move, and set"
+                                + " reknit.store.<name>.name = NEW. Or remove reknit.store.<name>.shared",
                         null);
             }
             migration.listAll();

@@ -40,32 +40,35 @@ record SharedMigration(Database database, String store) {
 
     /** Marks the store as shared; false if it was created for a single process. */
     boolean mark() throws IOException {
-        return database.transact((connection, again) -> {
-            List<String> files = new SharedMarker(database, store).files(connection);
-            if (files.isEmpty()) {
-                long folder = new Leases(database)
-                        .take(connection, JdbcFolder.prefixed(store), new Holder("", ""), 0, -1, 0)
-                        .id();
-                Sql.update(
-                        connection,
-                        "insert into reknit_file (folder, file, name, size) values (?, 1, ?, 0)",
-                        folder,
-                        SharedMarker.MARKER);
-            }
-            if (files.contains(SharedMarker.FORMER_MARKER)) {
-                Sql.update(
-                        connection,
-                        "update reknit_file set name = ?" + SharedMarker.OF_STORE + durably(),
-                        SharedMarker.MARKER,
-                        JdbcFolder.prefixed(store));
-            } else if (!files.isEmpty() && !files.contains(SharedMarker.MARKER)) {
-                return false;
-            }
-            if (new Leases(database).find(connection, ObjectRows.EVERYBODY) == null) {
-                insertFenced(connection, ObjectRows.EVERYBODY, "a newer version of Reknit");
-            }
-            return true;
-        });
+        return database.transact((connection, again) -> mark(connection));
+    }
+
+    /** As {@link #mark()}, in a transaction. */
+    boolean mark(Connection connection) throws SQLException {
+        List<String> files = new SharedMarker(database, store).files(connection);
+        if (files.isEmpty()) {
+            long folder = new Leases(database)
+                    .take(connection, JdbcFolder.prefixed(store), new Holder("", ""), 0, -1, 0)
+                    .id();
+            Sql.update(
+                    connection,
+                    "insert into reknit_file (folder, file, name, size) values (?, 1, ?, 0)",
+                    folder,
+                    SharedMarker.MARKER);
+        }
+        if (files.contains(SharedMarker.FORMER_MARKER)) {
+            Sql.update(
+                    connection,
+                    "update reknit_file set name = ?" + SharedMarker.OF_STORE + durably(),
+                    SharedMarker.MARKER,
+                    JdbcFolder.prefixed(store));
+        } else if (!files.isEmpty() && !files.contains(SharedMarker.MARKER)) {
+            return false;
+        }
+        if (new Leases(database).find(connection, ObjectRows.EVERYBODY) == null) {
+            insertFenced(connection, ObjectRows.EVERYBODY, "a newer version of Reknit");
+        }
+        return true;
     }
 
     /** Inserts a lease that never expires. Returns false if another process has just inserted it. */

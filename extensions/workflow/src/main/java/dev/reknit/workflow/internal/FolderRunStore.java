@@ -87,6 +87,11 @@ public final class FolderRunStore implements RunStore {
         }
     }
 
+    /** Returns a sink that copies runs into a named store of the current environment, which has none yet. */
+    public static Sink sink(String store) {
+        return new FolderRunSink(store);
+    }
+
     static String id(String name, String key) {
         return name.length() + ":" + name + key;
     }

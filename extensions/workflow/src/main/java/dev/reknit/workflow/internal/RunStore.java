@@ -178,6 +178,19 @@ public interface RunStore extends AutoCloseable {
      */
     record Message(UUID id, String name, String key, String topic, long sent, long expires, byte[] payload) {}
 
+    /**
+     * Receives the runs and messages of a store that is being copied. A run has no owner afterwards.
+     */
+    interface Sink {
+        void add(StoredRun run, List<StoredRecord> history);
+
+        /** Adds a message. The messages for one name and key arrive together, oldest first. */
+        void add(Message message);
+
+        /** Ends the copy, and sets whether the store's runs are paused. */
+        void finish(boolean paused);
+    }
+
     /** Reads runs for an operator. A payload whose encryption key is missing is empty. */
     interface Index {
         /** Returns the first runs that match, in the order of the query. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,26 @@ public final class Checkpoints {
     public static <T, K> T get(Class<T> type, K key, Function<? super K, ? extends T> factory) {
         return type.cast(
                 Objects.requireNonNull(keyed(type).get(Objects.requireNonNull(key, "key"), untyped(factory), true)));
+    }
+
+    /**
+     * As {@link #get(Class, Object)}, for the only object of a class that has no {@link dev.reknit.Key}. It has the same
+     * saved state as the object that {@code new} recovers, but all processes of a shared store can use it.
+     *
+     * <pre>{@code
+     * Stock stock = Checkpoints.singleton(Stock.class);
+     * }</pre>
+     *
+     * @throws IllegalArgumentException if the class has a key, or no constructor without parameters
+     */
+    public static <T> T singleton(Class<T> type) {
+        return type.cast(Objects.requireNonNull(keyless(type).get(KeyedObjects.NO_KEY, null, true)));
+    }
+
+    /** As {@link #singleton(Class)}, with a factory that constructs the object each time it has to be loaded. */
+    public static <T> T singleton(Class<T> type, Supplier<? extends T> factory) {
+        Objects.requireNonNull(factory, "factory");
+        return type.cast(Objects.requireNonNull(keyless(type).get(KeyedObjects.NO_KEY, any -> factory.get(), true)));
     }
 
     /**
@@ -142,6 +163,23 @@ public final class Checkpoints {
     }
 
     private static KeyedObjects keyed(Class<?> type) {
+        KeyedObjects objects = objects(type);
+        if (!objects.hasKey()) {
+            throw new IllegalArgumentException(
+                    type.getName() + " has no @Key. Add one, or get its only object with Checkpoints.singleton");
+        }
+        return objects;
+    }
+
+    private static KeyedObjects keyless(Class<?> type) {
+        KeyedObjects objects = objects(type);
+        if (objects.hasKey()) {
+            throw new IllegalArgumentException(type.getName() + " has a @Key. Pass a key to Checkpoints.get");
+        }
+        return objects;
+    }
+
+    private static KeyedObjects objects(Class<?> type) {
         Durables durables = Durables.of(Environment.current());
         KeyedObjects known = durables.keyedIfUsed(type);
         return known != null ? known : durables.keyed(DurableGate.type(type));

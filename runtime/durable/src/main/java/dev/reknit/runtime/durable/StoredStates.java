@@ -7,7 +7,6 @@ import dev.reknit.runtime.durable.history.ObjectHistory;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.PastState;
 import dev.reknit.runtime.durable.history.Timeline;
-import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
@@ -91,7 +90,7 @@ public final class StoredStates {
         for (Identity each : identities) {
             Recipe recipe = recipe(each);
             batch.put(each, recipe);
-            bytes += bytes(recipe);
+            bytes += recipe.baseBytes();
             if (bytes > BATCH_BYTES) {
                 load(batch, to);
                 batch.clear();
@@ -101,20 +100,6 @@ public final class StoredStates {
         if (!batch.isEmpty()) {
             load(batch, to);
         }
-    }
-
-    private static long bytes(Recipe recipe) {
-        long bytes = recipe.base().files().stream()
-                .mapToLong(file -> file.snapshot().bytes())
-                .sum();
-        PackedObject packed = recipe.base().packed();
-        if (packed != null) {
-            bytes += packed.image() == null ? 0 : packed.image().bytes();
-            bytes += packed.records().stream()
-                    .mapToLong(each -> each.data().remaining())
-                    .sum();
-        }
-        return bytes;
     }
 
     /**

@@ -58,6 +58,12 @@ public enum StoreCode implements Condition {
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
     STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
+    SHARED_OBJECT_OWNED(
+            WARN,
+            "object of a shared store constructed with new, other processes cannot use it, and it can change"
+                    + " together with other objects only in a transaction that changes rows",
+            "object",
+            "obtain it by Checkpoints.get or Checkpoints.singleton"),
     STORE_SETTINGS_UNUSED(
             WARN,
             "settings for a store that nothing has used",

@@ -165,7 +165,9 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
 
     private static @Nullable String flaw(ByteBuffer bytes, Kind kind, long number) {
         if (bytes.getLong(0) == UnfinishedRestore.MAGIC) {
-            return "a restore into this store was interrupted; run it again, with --replace";
+            return bytes.slice(Long.BYTES, Long.BYTES).equals(StandardCharsets.UTF_8.encode(StoreCopy.NOTE))
+                    ? "a copy into this store was interrupted; run reknit copy again"
+                    : "a restore into this store was interrupted; run it again, with --replace";
         }
         if (bytes.getLong(0) == StoreLayout.REPAIR_MAGIC) {
             return INTERRUPTED;

@@ -90,6 +90,25 @@ final class FolderLock {
         }
     }
 
+    /** Describes the holder of a folder, given by its real path; null if the folder is free. Writes nothing. */
+    static @Nullable String holder(Path folder) throws IOException {
+        synchronized (HELD) {
+            if (HELD.contains(folder)) {
+                return "this process";
+            }
+            try (FileChannel channel = FileChannel.open(folder.resolve(NAME), StandardOpenOption.READ)) {
+                @Nullable FileLock lock = channel.tryLock(LOCKED_BYTE, 1, true);
+                FolderHolder named = FolderHolder.parse(read(channel));
+                if (lock != null && !named.isAliveBeside(FolderHolder.ofThisProcess(identity(folder)))) {
+                    return null;
+                }
+                return named.isNobody() ? "another process" : named.process();
+            } catch (NoSuchFileException neverOpened) {
+                return null;
+            }
+        }
+    }
+
     @GuardedBy("HELD")
     private static boolean lock(FileChannel channel, Path folder) throws IOException {
         try {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a store that may be in use, without taking its lock. Its owner creates and deletes files meanwhile, so the
@@ -22,6 +24,9 @@ import java.util.concurrent.locks.LockSupport;
  * @hidden Internal; not part of the API.
  */
 public final class StoreCopy {
+    /** The {@linkplain UnfinishedRestore#note note} in the folder of a copy that is not finished; eight bytes long. */
+    public static final String NOTE = "0 a copy";
+
     private static final int CHUNK = 1 << 20;
 
     /**
@@ -82,6 +87,11 @@ public final class StoreCopy {
         } catch (IOException e) {
             throw new StoreException("Cannot copy the store in " + from + " to " + to + ": " + Advice.on(e) + ".", e);
         }
+    }
+
+    /** Describes the process that has the store in a directory open; null if there is none. Changes nothing. */
+    public static @Nullable String holder(Path folder) throws IOException {
+        return FolderLock.holder(folder.toRealPath());
     }
 
     /**

@@ -243,6 +243,13 @@ public final class Compactor implements StoreExtension {
         compact(maxFileOwners, false);
     }
 
+    /** As {@link #compactFully}, for a tool that has not {@linkplain #start started} automatic compactions. */
+    public void compactOnce() {
+        stopped = true;
+        access = store.contents().access();
+        long unused = compactFully();
+    }
+
     /**
      * Merges the journal and all packs into one pack, and waits for that.
      *

@@ -152,11 +152,12 @@ public final class ObjectCompaction {
                 superseded = Math.max(superseded, each.number());
             }
         }
-        return entry(
-                position,
-                superseded,
-                PackedObject.Image.of(root, hash, merge),
-                merge.hasElementsIn(OUTBOX_CLASS, "messages"));
+        return entry(position, superseded, PackedObject.Image.of(root, hash, merge), hasMessages(merge));
+    }
+
+    /** Returns whether the objects that a merge keeps include an outbox with a pending message. */
+    public static boolean hasMessages(GraphMerge merge) {
+        return merge.hasElementsIn(OUTBOX_CLASS, "messages");
     }
 
     private PackedObject entry(long floor, long file, PackedObject.@Nullable Image image, boolean hasMessages) {

@@ -78,6 +78,21 @@ public final class ObjectHistory {
             return base.hasState() || !logged.isEmpty();
         }
 
+        /** Returns the size of the base in its files or pack. */
+        public long baseBytes() {
+            long bytes = base.files().stream()
+                    .mapToLong(file -> file.snapshot().bytes())
+                    .sum();
+            PackedObject packed = base.packed();
+            if (packed != null) {
+                bytes += packed.image() == null ? 0 : packed.image().bytes();
+                bytes += packed.records().stream()
+                        .mapToLong(each -> each.data().remaining())
+                        .sum();
+            }
+            return bytes;
+        }
+
         /**
          * Returns a recipe with only the first {@code states} logged states, which end at {@code reached}, and the
          * commands up to {@code until}.

@@ -171,23 +171,28 @@ public final class ObjectImport {
                     new CheckpointHeader(identity, number, old.hash(), old.root(), 0, false, 0, 0),
                     state);
         }
+        long unused = appendCalls(store, journal, number, state);
+    }
+
+    /** Appends the commands of a state under a new number, and returns the last position; 0 if there are none. */
+    static long appendCalls(Store store, Journal journal, long number, PastState state) {
+        Identity identity = state.object().identity();
         Map<Long, Long> moved = new HashMap<>();
+        long[] last = {0};
         state.calls((position, type, data) -> {
             if (!(JournalRecord.read(position, type, data) instanceof JournalRecord.Abort abort)) {
                 data.position(Long.BYTES);
-                moved.put(
-                        position,
-                        store.append(
-                                type,
-                                to -> copy(type, data.duplicate(), identity, to.putLong(number)),
-                                Durability.ASYNC));
+                last[0] = store.append(
+                        type, to -> copy(type, data.duplicate(), identity, to.putLong(number)), Durability.ASYNC);
+                moved.put(position, last[0]);
                 return;
             }
             Long call = moved.get(abort.target());
             if (call != null) {
-                journal.abort(call);
+                last[0] = journal.abort(call);
             }
         });
+        return last[0];
     }
 
     /**

@@ -114,7 +114,11 @@ public final class PastState {
 
     /** Returns whether this state has neither values nor calls. */
     boolean isEmpty() {
-        return header == null && commands.stream().noneMatch(each -> RecordType.isCall(each.type()));
+        return header == null && !hasCommands();
+    }
+
+    boolean hasCommands() {
+        return commands.stream().anyMatch(each -> RecordType.isCall(each.type()));
     }
 
     /** Returns the checkpoint header; null if the commands start from the constructed state. */

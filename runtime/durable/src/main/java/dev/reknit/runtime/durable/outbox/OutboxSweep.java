@@ -88,7 +88,7 @@ public final class OutboxSweep {
             delivering.removeIf(this::isDone);
             if (delivering.size() < MAX_DELIVERING) {
                 boolean hasOtherWriters = home.hasOtherWriters();
-                List<String> keys = retries.isEmpty() ? home.undelivered(type, after, PAGE) : retries;
+                List<String> keys = retries.isEmpty() ? candidates() : retries;
                 keys.forEach(this::load);
                 more = keys.size() == PAGE;
                 after = more ? keys.get(PAGE - 1) : null;
@@ -107,6 +107,11 @@ public final class OutboxSweep {
                 delivering.clear();
             }
         }
+    }
+
+    /** Returns the next page of keys. The only object of a class without a key is always a candidate, with any key. */
+    private List<String> candidates() {
+        return type.key() == null ? List.of("") : home.undelivered(type, after, PAGE);
     }
 
     private boolean isDone(ObjectContext durable) {
@@ -137,7 +142,8 @@ public final class OutboxSweep {
         } catch (RuntimeException failure) {
             retryLater(key);
             if (reported.add(failure.getClass())) {
-                environment.publish(StoreCode.OUTBOX_NOT_LOADED.at(home, new Identity(type.name(), key), failure));
+                environment.publish(StoreCode.OUTBOX_NOT_LOADED.at(
+                        home, new Identity(type.name(), type.key() == null ? null : key), failure));
             }
         }
     }

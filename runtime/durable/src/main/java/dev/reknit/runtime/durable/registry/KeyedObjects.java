@@ -22,8 +22,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the one live object for each key of a class, and loads it if there is none. Thread-safe. */
+/**
+ * Finds the one live object for each key of a class, and loads it if there is none. A class without a key has the single
+ * key {@link #NO_KEY}. Thread-safe.
+ */
 public final class KeyedObjects {
+    /** Stands for the key of the only object of a class that has no {@code @Key}. */
+    public static final String NO_KEY = "";
+
     private final Durables durables;
     private final DurableClass type;
     private final ObjectCache cache;
@@ -44,15 +50,11 @@ public final class KeyedObjects {
 
     KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, boolean replicated) {
         Class<?> declared = DurableClass.keyType(type.type());
-        if (declared == null) {
-            throw new IllegalArgumentException(
-                    type.type().getName() + " has no @Key. Add one, or construct its only object with new");
-        }
         this.durables = durables;
         this.type = type;
         this.cache = cache;
         this.replicated = replicated;
-        this.keyType = declared;
+        this.keyType = declared == null ? String.class : declared;
         this.constructor = KeyConstructors.of(type.type());
     }
 
@@ -60,6 +62,10 @@ public final class KeyedObjects {
     public void register(Function<Object, ?> factory) {
         registered = factory;
         deliverPassive(factory);
+    }
+
+    public boolean hasKey() {
+        return type.key() != null;
     }
 
     boolean hasFactory() {
@@ -139,7 +145,7 @@ public final class KeyedObjects {
 
     /** Returns the identity for a key or its text. */
     public Identity identity(Object key) {
-        return new Identity(type.name(), type.text(typed(key)));
+        return new Identity(type.name(), hasKey() ? type.text(typed(key)) : null);
     }
 
     private Object typed(Object key) {
@@ -233,11 +239,13 @@ public final class KeyedObjects {
             return factory.apply(key);
         }
         if (constructor == null) {
-            throw new IllegalArgumentException(type.type().getName() + " " + KeyConstructors.MISSING
-                    + ". Pass a factory, or set one with Checkpoints.register");
+            throw new IllegalArgumentException(type.type().getName()
+                    + (hasKey()
+                            ? " " + KeyConstructors.MISSING + ". Pass a factory, or set one with Checkpoints.register"
+                            : " has no constructor without parameters. Pass a factory"));
         }
         try {
-            return constructor.newInstance(key);
+            return hasKey() ? constructor.newInstance(key) : constructor.newInstance();
         } catch (ReflectiveOperationException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;

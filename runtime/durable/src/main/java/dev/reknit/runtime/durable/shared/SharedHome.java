@@ -24,6 +24,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.SharedStore;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -84,6 +86,9 @@ public final class SharedHome extends StoreHome implements Viewed {
      */
     private final Cache<Identity, SharedObject> copies =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+
+    /** The classes whose construction with {@code new} has been logged. */
+    private final Set<String> reportedAsOwned = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
@@ -230,6 +235,9 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     private @Nullable Identity admitOwned(NewObject object) {
         Identity identity = object.identity();
+        if (object.replicas() == null && !Activation.isMovable(identity) && reportedAsOwned.add(identity.name())) {
+            environment.publish(StoreCode.SHARED_OBJECT_OWNED.at(store, identity));
+        }
         DurableStore own = locked(identity, () -> {
             Held known = held.get(identity);
             return (known != null ? known : acquire(object.type(), identity)).store.enter();

@@ -1,0 +1,45 @@
+package dev.reknit.jdbc.connection;
+
+import dev.reknit.jdbc.sql.Durations;
+import dev.reknit.jdbc.sql.Places;
+import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.store.StoreException;
+import java.sql.Driver;
+import java.util.List;
+
+/** The location of a store on the command line: a JDBC URL with the credentials, and the store's name after a {@code #}. */
+public final class StoreUrl {
+    private final String url;
+    private final String name;
+
+    public StoreUrl(String place) {
+        int mark = place.indexOf('#');
+        url = mark < 0 ? place : place.substring(0, mark);
+        name = mark < 0 ? "default" : place.substring(mark + 1);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Database connect() {
+        DriverConnector connector = connector();
+        ClassLoader loader = driver().getClass().getClassLoader();
+        return Database.of(Connections.own(connector), connector.place(), Durations.PATIENCE.toMillis(), loader)
+                .connect();
+    }
+
+    public DriverConnector connector() {
+        return new DriverConnector(driver(), url, "", "");
+    }
+
+    private Driver driver() {
+        List<Driver> drivers = Parts.of(Driver.class, StoreUrl.class.getClassLoader());
+        Driver driver = Drivers.find(drivers, url, "");
+        if (driver == null) {
+            throw new StoreException(
+                    "Cannot connect to " + Places.of(url) + ": " + Drivers.missing(drivers, url, ""), null);
+        }
+        return driver;
+    }
+}

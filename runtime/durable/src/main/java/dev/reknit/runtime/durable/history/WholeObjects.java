@@ -1,0 +1,112 @@
+package dev.reknit.runtime.durable.history;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.compaction.Compactor;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.OtherStores;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.UnitIndex;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Reads all objects of a store as {@link WholeObject}s, for a store of another kind. Changes nothing. */
+public final class WholeObjects {
+    private static final long BATCH_BYTES = 16 << 20;
+    private static final int BATCH_OBJECTS = 10_000;
+
+    private WholeObjects() {}
+
+    /**
+     * Passes each object that exists to a consumer. Holds few of them in memory at a time. The caller must have
+     * verified the store, since objects in damaged blocks are skipped.
+     *
+     * @throws StoreException if the journal of the store is still needed to determine an outcome or a state
+     */
+    public static void read(Store store, Consumer<WholeObject> to) {
+        Set<Identity> removed = settle(store);
+        Timeline timeline = ObjectImport.now(store);
+        List<Recipe> batch = new ArrayList<>();
+        long bytes = 0;
+        for (Iterator<Identity> all = timeline.identities(any -> true).iterator(); all.hasNext(); ) {
+            Identity identity = all.next();
+            if (removed.contains(identity)) {
+                continue;
+            }
+            // Long.MAX_VALUE is the position of undecided commits.
+            Recipe recipe = timeline.of(identity, Long.MAX_VALUE - 1, any -> true);
+            if (!recipe.isKnown()) {
+                throw refused(identity + " in " + store + " needs a checkpoint that is missing. See: reknit verify");
+            }
+            batch.add(recipe);
+            bytes += recipe.baseBytes();
+            if (bytes > BATCH_BYTES || batch.size() == BATCH_OBJECTS) {
+                load(timeline, batch, to);
+                bytes = 0;
+            }
+        }
+        load(timeline, batch, to);
+    }
+
+    /** Checks that no transaction is unfinished, and returns the removed objects whose tombstones a crash left out. */
+    private static Set<Identity> settle(Store store) {
+        AtomicBoolean isRunning = new AtomicBoolean();
+        LogIndex log = new StoreIndex(store)
+                .build(any -> {}, JournalRecord.reader(record -> {
+                    if (record instanceof JournalRecord.Run run) {
+                        isRunning.set(run.isStart());
+                    }
+                }))
+                .log();
+        List<UnitRecord> inDoubt = log.units().inDoubt();
+        if (!inDoubt.isEmpty()) {
+            throw refused("A call of " + inDoubt.get(0).method() + " is in doubt in " + store + ". Let the application"
+                    + " load its objects and stop it cleanly, or resolve the call with: reknit in-doubt");
+        }
+        List<UnitIndex.Decided> decided = log.units().decidedBefore(Long.MAX_VALUE);
+        if (isRunning.get() && !decided.isEmpty()) {
+            throw refused("The application of " + store + " has not shut down cleanly, so the store "
+                    + decided.get(0).record().stores().get(0) + " may still need the outcome of a call of "
+                    + decided.get(0).record().method() + ". Run the application, and stop it cleanly");
+        }
+        return log.pendingRemovals().stream().map(Identity::of).collect(Collectors.toSet());
+    }
+
+    private static void load(Timeline timeline, List<Recipe> batch, Consumer<WholeObject> to) {
+        for (PastState each : batch.isEmpty() ? List.<PastState>of() : timeline.load(batch)) {
+            if (each.clusterCalls() > 0) {
+                throw refused(each.object().identity() + " has calls of a cluster that no process has executed. Let"
+                        + " the application load it, and stop the application cleanly");
+            }
+            if (!each.isEmpty()) {
+                to.accept(new WholeObject(each));
+            }
+        }
+        batch.clear();
+    }
+
+    private static StoreException refused(String why) {
+        return new StoreException("Nothing was copied. " + why, null);
+    }
+
+    /** Merges the journal of a store that no application has open into a pack. */
+    public static void compact(Store store, Environment environment) {
+        DurableStore opened = DurableStore.open("copy", store, environment, OtherStores.NONE, Compactor::new);
+        try {
+            Compactor.of(opened).compactOnce();
+        } finally {
+            opened.close();
+        }
+    }
+}
