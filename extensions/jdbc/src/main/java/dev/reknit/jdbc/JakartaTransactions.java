@@ -323,6 +323,18 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
         }
 
         @Override
+        public void onRollback(Runnable task) {
+            try {
+                ManagedTransaction own = own();
+                if (own != null && !own.isEnding()) {
+                    own.onRollback(task);
+                }
+            } catch (SystemException broken) {
+                // The task only reports, and the call that has just ended must not fail for it.
+            }
+        }
+
+        @Override
         public <T> T outside(TransactionSource source, Sql.Work<T> work) throws SQLException {
             return pools.outside(source, work);
         }

@@ -30,6 +30,9 @@ public interface Coordinator extends TransactionWatch {
     @Nullable
     Runnable reserve(TransactionSource source, boolean isAtomic, boolean isUser) throws SQLException;
 
+    /** As {@link dev.reknit.runtime.atomic.Deciders.Source#onRollback}. */
+    void onRollback(Runnable task);
+
     /** Runs work on a connection that is not enlisted in this thread's transaction. */
     <T> T outside(TransactionSource source, Sql.Work<T> work) throws SQLException;
 }

@@ -15,12 +15,16 @@ import dev.reknit.runtime.atomic.PendingUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.StoreException;
+import java.lang.reflect.Method;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class DecidingTransaction implements OuterTransaction {
     public final TransactionSource source;
     final QueryScopes scopes = new QueryScopes(this);
+    final ObjectSavepoints savepoints = new ObjectSavepoints(this);
 
     /** Null until the unit is known. */
     public @Nullable AtomicUnit unit;
@@ -80,7 +85,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** The failure that caused the database to roll back earlier statements of this transaction, if any. */
     private @Nullable SQLException aborted;
 
-    private final TextSavepoints textSavepoints = new TextSavepoints();
+    /** Whether a statement of the commit has shown that this transaction has not failed. */
+    private boolean isIntact;
+
     private @Nullable Dialect dialect;
 
     /** Whether the last accepted statement was DDL that causes an implicit commit. */
@@ -101,6 +108,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     /** Ends this transaction without deciding a unit, unless it has already ended. Does not throw. */
     abstract void dismiss(boolean commits);
+
+    /** Throws if this transaction is known to have ended, before the commit sends any statement. */
+    void checkCanCommit(AtomicUnit of) {}
 
     // ---- joining a unit
 
@@ -159,20 +169,32 @@ public abstract class DecidingTransaction implements OuterTransaction {
     public void attach(PendingUnit to) {
         pending = to;
         group.forEach(each -> each.unit = to.unit());
+        if (!to.unit().isCalling() && group.size() == 1) {
+            savepoints.beginInside();
+        }
     }
 
     // ---- statements of the application
 
     public final void on(Step step, CharSequence sql) throws SQLException {
+        if (step == Step.CHANGED_NO_ROWS) {
+            savepoints.afterEmptyStatement();
+            return;
+        }
         checkNotRolledBack();
         hasOnlyLocks = false;
         if (!sql.isEmpty()) {
             checkCommitsNoRows(sql);
         }
+        if (step.isUpdate() && updates == 0) {
+            checkNoOtherWriter(source, step);
+        }
+        if (!sql.isEmpty() && followsDdl) {
+            savepoints.clear();
+        } else if (step == Step.EXPOSED || (!sql.isEmpty() && mayRollBack(step))) {
+            savepoints.beforeStatement();
+        }
         if (step.isUpdate()) {
-            if (updates == 0) {
-                checkNoOtherWriter(source, step);
-            }
             updates++;
             scopes.updated();
         } else if (step != Step.WAS_QUERY) {
@@ -180,29 +202,60 @@ public abstract class DecidingTransaction implements OuterTransaction {
         }
         isExposed |= step == Step.EXPOSED;
         statements++;
-        if (!sql.isEmpty() && textSavepoints.read(sql, this::rollingBackTo) && unit != null) {
-            unit.setRollbackOnly("an SQL statement has rolled back its rows. Call Connection.rollback() instead,"
-                    + " or roll back through the transaction manager");
-        }
     }
 
     /**
-     * Notes a rollback to a savepoint. The unit cannot commit if the savepoint precedes one of its atomic calls.
-     *
-     * @param mark the progress of the unit at the savepoint; null if the savepoint is not of this connection
+     * Returns whether a statement may set a savepoint or roll back. Outside of PostgreSQL the counter is a row, so a
+     * transaction that only calls {@code executeQuery} gets none, and stays free of writes.
      */
-    final void rollingBackTo(@Nullable UnitMark mark) {
-        AtomicUnit current = AtomicUnit.current();
-        mayHaveLostLocks = true;
-        if (mark != null && current != null && mark.isPassedBy(current)) {
-            current.setRollbackOnly("its transaction was rolled back to a savepoint before an atomic method, and"
-                    + " objects have no savepoints. Give that method a transaction of its own");
+    private boolean mayRollBack(Step step) throws SQLException {
+        return step != Step.BEFORE_QUERY
+                || updates > 0
+                || savepoints.number() > 0
+                || knownDialect() == Dialect.POSTGRESQL;
+    }
+
+    /** Calls a method of the application's connection, and lets the objects follow if it concerns a savepoint. */
+    final @Nullable Object forward(
+            Object shown,
+            Connection to,
+            Method method,
+            @Nullable Object @Nullable [] given,
+            WatchedStatement.Watcher watcher,
+            Consumer<SQLException> failures)
+            throws Throwable {
+        boolean rollsBack = given != null && method.getName().equals("rollback");
+        if (rollsBack || method.getName().equals("setSavepoint")) {
+            savepoints.beforeStatement();
         }
+        Object result = WatchedStatement.forward(shown, to, method, given, watcher, failures);
+        if (result instanceof Savepoint set) {
+            savepoints.afterSavepoint(set);
+        } else if (rollsBack) {
+            savepoints.afterRollbackToSavepoint();
+        } else if (given != null && given[0] instanceof Savepoint released) {
+            savepoints.afterRelease(released);
+        }
+        return result;
+    }
+
+    /** As {@link #onConnection}, for writes that do not make this transaction a writer. */
+    <T> T withoutCounting(Sql.Work<T> work) throws SQLException {
+        return onConnection(work);
+    }
+
+    /** Returns whether no other database has rows of the unit, which a rollback in this one would leave behind. */
+    final boolean isOnlyWriter() throws SQLException {
+        for (DecidingTransaction each : group) {
+            if (each != this && each.mayHaveWritten()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void checkCommitsNoRows(CharSequence sql) throws SQLException {
-        dialect = dialect == null ? dialect() : dialect;
-        ImplicitCommit commit = ImplicitCommit.of(sql, dialect);
+        ImplicitCommit commit = ImplicitCommit.of(sql, knownDialect());
         if (commit == ImplicitCommit.WITH_CHANGES
                 || (commit == ImplicitCommit.OF_EARLIER_CHANGES && (isExposed || !followsDdl) && mayHaveWritten())) {
             throw new SQLException(
@@ -213,6 +266,11 @@ public abstract class DecidingTransaction implements OuterTransaction {
                     "25001");
         }
         followsDdl = commit != ImplicitCommit.NONE;
+    }
+
+    final Dialect knownDialect() throws SQLException {
+        dialect = dialect == null ? dialect() : dialect;
+        return dialect;
     }
 
     Dialect dialect() throws SQLException {
@@ -310,11 +368,17 @@ public abstract class DecidingTransaction implements OuterTransaction {
         if (hasRolledBack()) {
             throw new RolledBackException();
         }
+        checkCanCommit(of);
         DecidingTransaction writer = null;
         try {
             for (DecidingTransaction each : group) {
                 if (each.aborted != null) {
                     throw each.aborted;
+                }
+                each.savepoints.finish(of);
+                if (!isVerifiedWithCommit(of)) {
+                    each.isIntact = each.savepoints.number() > 0;
+                    each.savepoints.verify(of);
                 }
                 if (each.mayHaveLostLocks) {
                     each.lockChecks.forEach(Runnable::run);
@@ -333,6 +397,11 @@ public abstract class DecidingTransaction implements OuterTransaction {
         return writer == null ? this : writer;
     }
 
+    /** Returns whether this transaction will decide, and a statement of its commit can read the counter. */
+    private boolean isVerifiedWithCommit(AtomicUnit of) {
+        return group.size() == 1 && updates > 0 && of.size() > 0 && savepoints.canBeConfirmed();
+    }
+
     /** Prepares the decision row. Without other participants, only checks that the transaction can still commit. */
     final void beginDeciding(AtomicUnit of, List<Participant> others) throws SQLException {
         for (Participant each : others) {
@@ -346,7 +415,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
         if (others.isEmpty()) {
             // PostgreSQL answers the commit of an aborted transaction with a silent rollback, whereas a statement in it
             // fails visibly.
-            onConnection(connection -> Sql.run(connection, "select 1"));
+            if (!isIntact) {
+                onConnection(connection -> Sql.run(connection, "select 1"));
+            }
         } else {
             decision = new Decision(onConnection(source.tables()::require), of, others);
         }
@@ -360,7 +431,8 @@ public abstract class DecidingTransaction implements OuterTransaction {
     @Override
     public final void announce(AtomicUnit of, List<Participant> others) {
         try {
-            onConnection(Objects.requireNonNull(decision)::write);
+            savepoints.confirm(
+                    onConnection(Objects.requireNonNull(decision)::write).counter());
         } catch (SQLException failure) {
             if (SqlAdvice.isTableMissing(failure)) {
                 source.tables().clear();
@@ -374,6 +446,11 @@ public abstract class DecidingTransaction implements OuterTransaction {
         String lost = Lease.lost();
         if (lost != null) {
             throw new StoreException(of + " was rolled back, because it has lost its lock: " + lost + ".", null);
+        }
+        try {
+            savepoints.verify(of);
+        } catch (SQLException failure) {
+            throw new NotCommittedException(of, failure);
         }
         commit(of);
         if (decision != null && unknown == null) {

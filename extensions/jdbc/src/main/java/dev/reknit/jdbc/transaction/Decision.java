@@ -41,7 +41,7 @@ final class Decision {
      * Writes the decision row in the application's transaction, together with the log tails of the stores that are in
      * the same database.
      */
-    Decision write(Connection connection) throws SQLException {
+    DecisionTable.Inserted write(Connection connection) throws SQLException {
         LogParticipant first = null;
         CarriedTails.Insert firstTail = null;
         for (Participant each : others) {
@@ -69,7 +69,7 @@ final class Decision {
         table.verify(connection, server);
         obsolete = table.takeObsolete();
         table.delete(connection, obsolete.stream().map(Decision::unit).toList(), Integer.MAX_VALUE);
-        return this;
+        return inserted;
     }
 
     private void carry(LogParticipant log, CarriedTails.Insert tail) {

@@ -53,12 +53,15 @@ public final class DecisionTable {
                     + " and usename is not null and pid <> pg_backend_pid()"
                     + " and coalesce(extract(epoch from backend_start) * 1000, 0) <= written + 60000)";
 
-    /** Makes the commit durable, limits how long a paused process blocks readers, and identifies the server. */
+    /**
+     * Makes the commit durable, limits how long a paused process blocks readers, identifies the server, and reads the
+     * {@link TransactionCounter}.
+     */
     private static final String RETURNING =
             " returning set_config('idle_in_transaction_session_timeout', '10000', true),"
                     + " case when current_setting('synchronous_commit') not in ('on', 'remote_apply')"
                     + " then set_config('synchronous_commit', 'on', true) end,"
-                    + " date_part('epoch', pg_postmaster_start_time())::text";
+                    + " date_part('epoch', pg_postmaster_start_time())::text, " + TransactionCounter.Setting.VALUE;
 
     private final Dialect dialect;
     private final String place;
@@ -183,8 +186,9 @@ public final class DecisionTable {
      *
      * @param server a value that changes with each failover
      * @param hasTail whether the tail was inserted too
+     * @param counter the text of the {@link TransactionCounter.Setting}; empty in other databases
      */
-    record Inserted(String server, boolean hasTail) {}
+    record Inserted(String server, boolean hasTail, String counter) {}
 
     /** Inserts the row of a unit, and in the same round trip the tail of a store's log. */
     Inserted insert(Connection connection, UUID unit, int stores, String method, CarriedTails.@Nullable Insert tail)
@@ -198,15 +202,23 @@ public final class DecisionTable {
             return Sql.list(
                             connection,
                             both,
-                            found -> new Inserted(found.getString(3), found.getBoolean(4)),
+                            found -> new Inserted(found.getString(3), found.getBoolean(5), found.getString(4)),
                             all.toArray())
+                    .get(0);
+        }
+        if (dialect == Dialect.POSTGRESQL) {
+            return Sql.list(
+                            connection,
+                            insert,
+                            found -> new Inserted(found.getString(3), false, found.getString(4)),
+                            row)
                     .get(0);
         }
         List<String> server = Sql.run(connection, insert, row);
         if (dialect == Dialect.MYSQL) {
             server = Sql.run(connection, "select concat_ws(' ', @@hostname, @@port, @@server_id)");
         }
-        return new Inserted(String.join("", server), false);
+        return new Inserted(String.join("", server), false, "");
     }
 
     /**

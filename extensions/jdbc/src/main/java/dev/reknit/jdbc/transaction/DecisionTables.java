@@ -2,11 +2,13 @@ package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.connection.NetworkDeadline;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Map;
 import java.util.Set;
@@ -56,6 +58,17 @@ public final class DecisionTables {
         }
     }
 
+    /** As {@link #prepare}, for a further database of a manager. It needs the table only for a counter's row. */
+    void prepareForCounter(Connection idle) throws SQLException {
+        try {
+            if (Dialect.of(idle) != Dialect.POSTGRESQL) {
+                prepare(idle);
+            }
+        } catch (SQLFeatureNotSupportedException unsupported) {
+            // Such a database can be a resource of the manager, but gets no counter.
+        }
+    }
+
     /** As {@link #prepare}, but only if an earlier transaction could not get a second connection for the setup. */
     void prepareIfWanted(Connection idle) throws SQLException {
         if (!wanted.isEmpty() && wanted.remove(key(idle))) {
@@ -74,6 +87,16 @@ public final class DecisionTables {
                 // The transaction reports the failure.
             }
         }
+    }
+
+    /** As {@link #require}, but does not repeat a setup that has failed. */
+    DecisionTable ifPossible(Connection running) throws SQLException {
+        String key = key(running);
+        if (!byUrl.containsKey(key) && failed.contains(key) && !Table.DECISION.exists(running)) {
+            throw new SQLException(
+                    "the table reknit_decision is missing. Create it with the DDL in the reknit-jdbc jar");
+        }
+        return require(running);
     }
 
     /** Returns the table for a running transaction. */

@@ -48,6 +48,7 @@ public final class EnlistingPools {
                 boolean isAutoCommitOutside;
                 try (Connection connection = source.target().getConnection()) {
                     isAutoCommitOutside = connection.getAutoCommit();
+                    source.tables().prepareForCounter(connection);
                 }
                 manager.begin();
                 try (Connection connection = source.target().getConnection()) {

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.transaction;
 
+import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.transaction.WatchedStatement.Step;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.lock.Lease;
@@ -8,12 +9,9 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
-import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * that the application begins during the first: it runs <em>alone</em>, on its own connection.
  */
 public final class JoinedConnection implements InvocationHandler {
-    private static final String SPLIT = "an atomic method was called in a second transaction while the first had"
-            + " objects in it, and they cannot commit apart. Call it in the first transaction, or after that";
+    private static final String SPLIT = "objects were changed in a second transaction while the first had"
+            + " objects in it, and they cannot commit apart. Change them in the first transaction, or after that";
 
     private final TransactionSource source;
     private final Opener opener;
@@ -33,11 +31,11 @@ public final class JoinedConnection implements InvocationHandler {
     private @Nullable Connection own;
     private @Nullable AtomicInteger openOfThread;
     private @Nullable JoinedTransaction joined;
-    private @Nullable Map<Savepoint, UnitMark> savepoints;
     private @Nullable BooleanSupplier isAfterCompletion;
+    private @Nullable Runnable onRollback;
     private Mode mode = Mode.AUTO_COMMIT;
     private Progress progress = Progress.BEGUN;
-    private UnitMark began = UnitMark.now();
+    private Start began = Start.now();
     private WriteProbe probe = WriteProbe.LATE;
     private boolean isDeclaredReadOnly;
     private boolean isExposed;
@@ -61,6 +59,21 @@ public final class JoinedConnection implements InvocationHandler {
         BEGUN,
         USED,
         UPDATED
+    }
+
+    /**
+     * The progress of the thread's unit when a transaction began. All objects of a unit commit together, so the rows of
+     * its later calls must not commit or roll back separately.
+     *
+     * @param unit null if the thread had no unit
+     */
+    private record Start(@Nullable AtomicUnit unit, long keptCalls, boolean isInCall) {
+        private static final Start OUTSIDE = new Start(null, 0, false);
+
+        static Start now() {
+            AtomicUnit unit = AtomicUnit.current();
+            return unit == null ? OUTSIDE : new Start(unit, unit.keptCalls(), unit.isCalling());
+        }
     }
 
     /** Opens a connection of the database. */
@@ -117,6 +130,10 @@ public final class JoinedConnection implements InvocationHandler {
                 }
                 break;
             case "commit", "rollback":
+                Runnable task = onRollback;
+                if (task != null && method.getName().equals("rollback")) {
+                    task.run();
+                }
                 if (first == null) {
                     if (!isAfterCompletion()) {
                         isAfterCompletion = source.watchCompletion();
@@ -124,7 +141,6 @@ public final class JoinedConnection implements InvocationHandler {
                     end(method.getName().equals("commit"));
                     return null;
                 }
-                rollingBackTo(savepoints == null ? null : savepoints.get(first));
                 changingSession(true);
                 break;
             case "setSavepoint", "releaseSavepoint":
@@ -147,13 +163,10 @@ public final class JoinedConnection implements InvocationHandler {
         }
         JoinedTransaction transaction = transaction();
         Connection connection = transaction == null ? own() : transaction.connection();
-        Object result = WatchedStatement.forward(
-                self, connection, method, given, (step, sql) -> on(connection, step, sql), this::failed);
-        if (result instanceof Savepoint set) {
-            savepoints = savepoints == null ? new WeakHashMap<>() : savepoints;
-            savepoints.put(set, UnitMark.now());
-        }
-        return result;
+        WatchedStatement.Watcher watcher = (step, sql) -> on(connection, step, sql);
+        return transaction == null
+                ? WatchedStatement.forward(self, connection, method, given, watcher, this::failed)
+                : transaction.forward(self, connection, method, given, watcher, this::failed);
     }
 
     // ---- statements
@@ -170,18 +183,11 @@ public final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    private void rollingBackTo(@Nullable UnitMark mark) {
-        JoinedTransaction transaction = live();
-        if (transaction != null) {
-            transaction.rollingBackTo(mark);
-        }
-    }
-
     private void on(Connection connection, Step step, CharSequence sql) throws SQLException {
         JoinedTransaction transaction = transaction();
         isExposed |= step == Step.EXPOSED;
         if (transaction == null) {
-            if (step == Step.BEFORE_QUERY && isInTransaction() && !isUsed()) {
+            if ((step == Step.BEFORE_QUERY || step == Step.BEFORE_EXECUTE) && isInTransaction() && !isUsed()) {
                 startProbe();
             }
             onAlone(step);
@@ -235,6 +241,16 @@ public final class JoinedConnection implements InvocationHandler {
         if (source.isOneOfSeveral() || mode == Mode.POOL_DEFAULT) {
             probe = WriteProbe.isNeededAtStart(own()) ? source.bounded(own(), WriteProbe::atStart) : WriteProbe.LATE;
         }
+    }
+
+    /** Runs writes of Reknit that {@link #ask} is to ignore. */
+    <T> T withoutCounting(Connection connection, Sql.Work<T> work) throws SQLException {
+        boolean isClean = probe.hasBaseline() && probe.ask(connection) == WriteProbe.Answer.ONLY_READ;
+        T result = work.run(connection);
+        if (isClean) {
+            probe = WriteProbe.atStart(connection);
+        }
+        return result;
     }
 
     WriteProbe.Answer ask() throws SQLException {
@@ -416,7 +432,7 @@ public final class JoinedConnection implements InvocationHandler {
     /** Marks the current unit rollback-only if it has objects of this transaction, and their outcomes could differ. */
     private boolean isSplit(boolean commits) {
         AtomicUnit unit = AtomicUnit.current();
-        if (unit == null || unit != began.unit() || !isInTransaction() || !began.isPassedBy(unit)) {
+        if (unit == null || unit != began.unit() || !isInTransaction() || unit.keptCalls() == began.keptCalls()) {
             return false;
         }
         boolean is = !commits || mayHaveWritten();
@@ -465,7 +481,8 @@ public final class JoinedConnection implements InvocationHandler {
 
     private void ended() {
         progress = Progress.ENDED;
-        began = UnitMark.now();
+        onRollback = null;
+        began = Start.now();
         while (live() == null && !atEnd.isEmpty()) {
             atEnd.remove(0).run();
         }
@@ -478,6 +495,11 @@ public final class JoinedConnection implements InvocationHandler {
      */
     boolean atEnd(Runnable task) {
         return isInTransaction() && isActive() && live() == null && atEnd.add(task);
+    }
+
+    /** Runs a task if the application rolls back the current transaction, or a part of it. */
+    void onRollback(Runnable task) {
+        onRollback = task;
     }
 
     /** Runs a task when the unit that has borrowed the underlying connection ends. */

@@ -86,6 +86,11 @@ public final class JoinedTransaction extends DecidingTransaction {
     }
 
     @Override
+    <T> T withoutCounting(Sql.Work<T> work) throws SQLException {
+        return onConnection(updates > 0 ? work : own -> owner.withoutCounting(own, work));
+    }
+
+    @Override
     Dialect dialect() throws SQLException {
         return Dialect.of(connection);
     }
@@ -132,8 +137,9 @@ public final class JoinedTransaction extends DecidingTransaction {
     }
 
     /** Lets the first transaction that writes end the unit. This one has only read, and continues by itself. */
-    void handOver(JoinedTransaction writer) {
+    void handOver(JoinedTransaction writer) throws SQLException {
         PendingUnit ending = Objects.requireNonNull(pending);
+        savepoints.clear();
         writer.join(ending.unit());
         writer.attach(ending);
         writer.isRolledBack = isRolledBack;
@@ -182,6 +188,7 @@ public final class JoinedTransaction extends DecidingTransaction {
             // has nothing to undo.
             isRolledBack = true;
             scopes.abandonSavepoints();
+            savepoints.resetTo(0);
             try {
                 complete(false);
             } catch (SQLException refused) {

@@ -16,11 +16,9 @@ import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,6 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     private final TransactionManager manager;
     private final Transaction transaction;
     private final Map<TransactionSource, EnlistedBranch> branches = new LinkedHashMap<>(2);
-    private final Map<Savepoint, UnitMark> savepoints = new WeakHashMap<>(0);
 
     /**
      * Whether the application has begun this transaction and not yet ended it. The transaction of an atomic method is
@@ -41,6 +38,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     private boolean shown;
 
     private volatile boolean ending;
+    private volatile @Nullable Runnable onRollback;
 
     /** The manager's report that the decision has committed, but another resource may not have. */
     private @Nullable HeuristicMixedException mixed;
@@ -66,19 +64,17 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         return ending;
     }
 
+    public void onRollback(Runnable task) {
+        onRollback = task;
+    }
+
     /** Returns an enlisted connection whose statements are tracked. */
     public Connection connection(TransactionSource of, JoinedConnection.Opener opener) throws SQLException {
         Connection connection = enlisted(of, opener);
         DecidingTransaction branch = isOf(of) ? this : branches.computeIfAbsent(of, this::newBranch);
-        return WatchedStatement.proxy(Connection.class, (self, method, given) -> {
-            Object result = WatchedStatement.forward(self, connection, method, given, branch::on, branch::failed);
-            if (result instanceof Savepoint set) {
-                savepoints.put(set, UnitMark.now());
-            } else if (given != null && method.getName().equals("rollback")) {
-                branch.rollingBackTo(savepoints.getOrDefault(given[0], UnitMark.OUTSIDE));
-            }
-            return result;
-        });
+        return WatchedStatement.proxy(
+                Connection.class,
+                (self, method, given) -> branch.forward(self, connection, method, given, branch::on, branch::failed));
     }
 
     private EnlistedBranch newBranch(TransactionSource of) {
@@ -218,6 +214,10 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
      */
     @Override
     public void afterCompletion(int status) {
+        Runnable task = onRollback;
+        if (task != null && status == Status.STATUS_ROLLEDBACK) {
+            task.run();
+        }
         PendingUnit left = pending;
         if (!ending && left != null && left.isFree()) {
             ending = true;
@@ -231,7 +231,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     public void returned() {}
 
     @Override
-    public boolean begin(AtomicUnit of, List<Participant> others) {
+    void checkCanCommit(AtomicUnit of) {
         if (pending == null && shown) {
             throw leftOpen(of);
         }
@@ -242,6 +242,14 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
                                 + " was rolled back, because its transaction was marked for rollback, has timed out, or is suspended.",
                         null);
             }
+        } catch (SystemException failure) {
+            throw notCommitted(of, failure);
+        }
+    }
+
+    @Override
+    public boolean begin(AtomicUnit of, List<Participant> others) {
+        try {
             if (!others.isEmpty() || statements > 1) {
                 beginDeciding(of, others);
             }
@@ -249,7 +257,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
                 each.beginDeciding(of, List.of()); // PostgreSQL would report an aborted branch as prepared.
             }
             return true;
-        } catch (SQLException | SystemException failure) {
+        } catch (SQLException failure) {
             throw notCommitted(of, failure);
         }
     }

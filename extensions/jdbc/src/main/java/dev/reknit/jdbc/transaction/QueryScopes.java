@@ -23,6 +23,10 @@ final class QueryScopes {
     /** One part of the transaction. Parts can be nested. */
     static final class Scope {
         private @Nullable String savepoint;
+
+        /** The transaction's counter at the savepoint. */
+        private long number;
+
         private boolean ownsSavepoint;
         private boolean isIrreversible;
     }
@@ -49,6 +53,7 @@ final class QueryScopes {
                     each.ownsSavepoint = true;
                 }
                 each.savepoint = shared;
+                each.number = isFirst ? 0 : transaction.savepoints.number();
             }
         }
     }
@@ -76,6 +81,7 @@ final class QueryScopes {
             return !scope.isIrreversible;
         }
         transaction.mayHaveLostLocks = true;
+        transaction.savepoints.resetTo(scope.number);
         try {
             if (scope.savepoint.equals(START)) {
                 return transaction.onConnection(connection -> {

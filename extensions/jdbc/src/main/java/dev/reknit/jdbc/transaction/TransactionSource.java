@@ -163,6 +163,18 @@ public final class TransactionSource {
         }
 
         @Override
+        public void onRollback(Runnable task) {
+            Coordinator manager = isRetired ? null : coordinator;
+            if (manager != null) {
+                manager.onRollback(task);
+            }
+            JoinedConnection latest = begun.get().peek();
+            if (latest != null) {
+                latest.onRollback(task);
+            }
+        }
+
+        @Override
         public @Nullable Decider find(String name) {
             Decisions found = searched.get(name);
             if (found == null) {

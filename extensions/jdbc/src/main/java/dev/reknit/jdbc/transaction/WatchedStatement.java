@@ -32,14 +32,14 @@ public record WatchedStatement(
     /** The steps of an execution. */
     public enum Step {
         BEFORE_UPDATE,
-        /** Also before {@code execute}, which may turn out to be an update. */
         BEFORE_QUERY,
-        /**
-         * The execution turned out to be an update. This step and {@code WAS_QUERY} occur only after
-         * {@link #BEFORE_QUERY}.
-         */
+        /** Before {@code execute}, which may turn out to be a query or an update. */
+        BEFORE_EXECUTE,
+        /** The execution turned out to be an update. This step and the next do not follow {@link #BEFORE_UPDATE}. */
         WAS_UPDATE,
         WAS_QUERY,
+        /** An update has reported a count of 0, as savepoints and rollbacks do. */
+        CHANGED_NO_ROWS,
         /** The application gets a way to write unobserved: the driver's own objects, or an updatable result set. */
         EXPOSED;
 
@@ -87,15 +87,23 @@ public record WatchedStatement(
                 return shown;
             }
             case "execute", "executeQuery" -> {
-                watcher.on(Step.BEFORE_QUERY, text(given, prepared));
+                boolean isQuery = method.getName().equals("executeQuery");
+                watcher.on(isQuery ? Step.BEFORE_QUERY : Step.BEFORE_EXECUTE, text(given, prepared));
                 Object result = call(self, method, given);
                 watcher.on(Boolean.FALSE.equals(result) ? Step.WAS_UPDATE : Step.WAS_QUERY, "");
+                if (Boolean.FALSE.equals(result)) {
+                    counted(statement.getUpdateCount());
+                }
                 return result;
             }
-            case "executeUpdate", "executeLargeUpdate" -> watcher.on(Step.BEFORE_UPDATE, text(given, prepared));
+            case "executeUpdate", "executeLargeUpdate" -> {
+                watcher.on(Step.BEFORE_UPDATE, text(given, prepared));
+                return counted(call(self, method, given));
+            }
             case "executeBatch", "executeLargeBatch" -> {
                 watcher.on(Step.BEFORE_UPDATE, batch.isEmpty() ? prepared : batch);
                 batch.setLength(0);
+                return counted(call(self, method, given));
             }
             case "addBatch" -> {
                 if (given != null) {
@@ -107,6 +115,16 @@ public record WatchedStatement(
             default -> {}
         }
         return call(self, method, given);
+    }
+
+    /** Reports an update count of 0, also among those of a batch. Returns its argument. */
+    private @Nullable Object counted(@Nullable Object counts) throws SQLException {
+        if ((counts instanceof Number count && count.longValue() == 0)
+                || (counts instanceof int[] small && Arrays.stream(small).anyMatch(each -> each == 0))
+                || (counts instanceof long[] large && Arrays.stream(large).anyMatch(each -> each == 0))) {
+            watcher.on(Step.CHANGED_NO_ROWS, "");
+        }
+        return counts;
     }
 
     private static String text(@Nullable Object @Nullable [] given, String otherwise) {

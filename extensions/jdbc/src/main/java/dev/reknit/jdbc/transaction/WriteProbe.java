@@ -22,6 +22,10 @@ record WriteProbe(List<String> baseline) {
     private static final String READ_ONLY =
             "show session variables where variable_name in ('tx_read_only', 'transaction_read_only')";
 
+    /** Ignores the row of a {@link TransactionCounter}. */
+    private static final String WRITTEN_IN_H2 = "select 1 from information_schema.locks where session_id = session_id()"
+            + " and upper(table_name) <> 'REKNIT_DECISION' and transaction_id() is not null";
+
     enum Answer {
         WROTE,
         ONLY_READ,
@@ -45,11 +49,15 @@ record WriteProbe(List<String> baseline) {
         return new WriteProbe(Sql.run(connection, COUNTERS));
     }
 
+    boolean hasBaseline() {
+        return !baseline.isEmpty();
+    }
+
     /** @throws SQLException also if a failed statement has aborted the transaction */
     Answer ask(Connection connection) throws SQLException {
         return switch (Dialect.of(connection)) {
-            case POSTGRESQL -> isAssigned(connection, "txid_current_if_assigned()");
-            case H2 -> isAssigned(connection, "transaction_id()");
+            case POSTGRESQL -> isAssigned(connection);
+            case H2 -> Sql.run(connection, WRITTEN_IN_H2).isEmpty() ? Answer.ONLY_READ : Answer.WROTE;
             case MYSQL -> {
                 if (baseline.isEmpty()) {
                     yield Sql.run(connection, READ_ONLY).contains("ON") ? Answer.ONLY_READ : Answer.UNKNOWN;
@@ -59,7 +67,10 @@ record WriteProbe(List<String> baseline) {
         };
     }
 
-    private static Answer isAssigned(Connection connection, String id) throws SQLException {
-        return Sql.run(connection, "select 1 where " + id + " is not null").isEmpty() ? Answer.ONLY_READ : Answer.WROTE;
+    private static Answer isAssigned(Connection connection) throws SQLException {
+        return Sql.run(connection, "select 1 where txid_current_if_assigned() is not null")
+                        .isEmpty()
+                ? Answer.ONLY_READ
+                : Answer.WROTE;
     }
 }

@@ -79,7 +79,7 @@ public abstract class CarriedTailsTest {
     }
 
     @Test
-    void rowAndObject_takeOneStatementMoreAndOneCommit() {
+    void rowAndObject_takeTwoStatementsMoreAndOneCommit() {
         start(direct);
         program.pay(1);
         int ofStore = store.messages();
@@ -88,7 +88,7 @@ public abstract class CarriedTailsTest {
             program.pay(1);
         }
         assertThat(store.messages()).isEqualTo(ofStore);
-        assertThat(callers.messages() - ofCallers).isEqualTo(20 * 3);
+        assertThat(callers.messages() - ofCallers).isEqualTo(20 * 4);
         crashAndExpect(21);
         assertThat(program.events.of(AtomicEvent.Settled.class)).hasSize(1);
     }
@@ -98,10 +98,10 @@ public abstract class CarriedTailsTest {
         settings = SETTINGS.withKeys(new JdbcStoreContractTest.OneKey());
         start(direct);
         program.pay(1);
-        callers.cutAt(callers.messages() + 3, false);
+        callers.beforeCommit(() -> callers.cutAt(callers.messages(), false));
         assertThatThrownBy(() -> program.pay(100)).isInstanceOf(NotCommittedException.class);
         program.pay(2);
-        callers.cutAt(callers.messages() + 3, true);
+        callers.beforeCommit(() -> callers.cutAt(callers.messages(), true));
         program.pay(4);
         crashAndExpect(7);
     }
@@ -111,7 +111,7 @@ public abstract class CarriedTailsTest {
         start(direct);
         program.pay(1);
         Store log = Stores.of(program.environment).named("default");
-        callers.before(callers.messages() + 3, () -> {
+        callers.beforeCommit(() -> {
             long position = log.append(99, buffer -> {}, Durability.SYNC);
             assertThat(log.durable()).isEqualTo(position);
             Program.run(direct, "update reknit_lease set expires = expires + 1");

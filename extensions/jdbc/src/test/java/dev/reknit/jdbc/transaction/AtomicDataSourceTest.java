@@ -357,14 +357,13 @@ public class AtomicDataSourceTest {
         Runnable rows = () -> new JdbcTemplate(program.database).update("insert into ledger values (0)");
         within(TransactionDefinition.PROPAGATION_NESTED, true, both);
         within(TransactionDefinition.PROPAGATION_NESTED, false, rows);
-        assertThatThrownBy(() -> within(TransactionDefinition.PROPAGATION_NESTED, false, both))
-                .hasStackTraceContaining("objects have no savepoints");
+        within(TransactionDefinition.PROPAGATION_NESTED, false, both);
         for (boolean kept : new boolean[] {true, false}) {
             within(TransactionDefinition.PROPAGATION_REQUIRES_NEW, kept, rows);
             assertThatThrownBy(() -> within(TransactionDefinition.PROPAGATION_REQUIRES_NEW, kept, both))
                     .hasStackTraceContaining("cannot commit apart");
         }
-        assertBoth(14);
+        assertBoth(15);
     }
 
     @Test
@@ -378,12 +377,11 @@ public class AtomicDataSourceTest {
             sql.queryForList("select 'text; rollback'");
         });
         for (String rollback : List.of("rollback to savepoint early", "rollback")) {
-            assertThatThrownBy(() -> spring().executeWithoutResult(status -> {
-                        sql.execute("savepoint early");
-                        program.till.atomically(() -> payBySpring(10));
-                        sql.execute(rollback);
-                    }))
-                    .hasStackTraceContaining(rollback.equals("rollback") ? "Connection.rollback()" : "no savepoints");
+            spring().executeWithoutResult(status -> {
+                sql.execute("savepoint early");
+                program.till.atomically(() -> payBySpring(10));
+                sql.execute(rollback);
+            });
         }
         assertBoth(3);
     }
@@ -478,7 +476,7 @@ public class AtomicDataSourceTest {
                     lose.run();
                 })))
                 .hasStackTraceContaining("was rolled back, because it has lost its lock");
-        wire.before(wire.messages() + 3, lose); // the commit
+        wire.beforeCommit(lose);
         assertThatThrownBy(() -> locked.run(() -> program.pay(1)))
                 .isInstanceOf(LockedException.class)
                 .hasNoCause();
@@ -491,7 +489,7 @@ public class AtomicDataSourceTest {
     @Test
     void commitOfRowsAloneWithoutAnAnswer_isNotSaidToHaveFailed() {
         program.pay(1);
-        wire.cutAt(wire.messages() + 3, true);
+        wire.beforeCommit(() -> wire.cutAt(wire.messages(), true));
         assertThatThrownBy(() -> program.till.atomically(() -> program.enter(1)))
                 .hasMessageContaining("is unknown");
         assertThat(Program.sum(raw)).isEqualTo(2);

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.transaction;
 
+import dev.reknit.jdbc.shared.SurroundingTransactionTest;
 import dev.reknit.samples.postgres.MySqlServer;
 import java.util.Objects;
 import java.util.UUID;
@@ -41,6 +42,22 @@ class DialectTransactionsTest {
         @Override
         protected String newUrl() {
             return mariaDb.newDatabaseUrl();
+        }
+    }
+
+    @Nested
+    class SurroundingInMariaDb extends SurroundingTransactionTest {
+        @Override
+        protected String newUrl() {
+            return mariaDb.newDatabaseUrl();
+        }
+    }
+
+    @Nested
+    class SurroundingInMySql extends SurroundingTransactionTest {
+        @Override
+        protected String newUrl() {
+            return mySql.newDatabaseUrl();
         }
     }
 

@@ -120,9 +120,7 @@ public class JakartaTransactionsTest {
         sql.execute("savepoint early");
         program.pay(2);
         sql.execute("rollback to savepoint early");
-        assertThatThrownBy(transactions::commit)
-                .isInstanceOf(RollbackException.class)
-                .hasMessageContaining("no savepoints");
+        transactions.commit();
         assertKept(1, 1);
     }
 

@@ -48,7 +48,7 @@ public final class Narayana {
         }
     }
 
-    static DataSource enlisting(DataSource database) {
+    public static DataSource enlisting(DataSource database) {
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
         BY_URL.put(url, database);
         try {

@@ -8,6 +8,7 @@ import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wire;
 import dev.reknit.jdbc.folder.CarriedTailsTest;
+import dev.reknit.jdbc.shared.SurroundingTransactionTest;
 import dev.reknit.samples.postgres.FaultProxy;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -39,6 +40,14 @@ class PostgresTransactionsTest {
 
     @Nested
     class State extends TransactionStateTest {
+        @Override
+        protected String newUrl() {
+            return server.newSchemaUrl();
+        }
+    }
+
+    @Nested
+    class Surrounding extends SurroundingTransactionTest {
         @Override
         protected String newUrl() {
             return server.newSchemaUrl();

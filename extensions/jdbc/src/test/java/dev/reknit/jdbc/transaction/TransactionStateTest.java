@@ -250,7 +250,7 @@ abstract class TransactionStateTest {
         assertThatThrownBy(() -> Guard.of("sale", policy(Retry.class))
                         .run(() -> atomically(() -> {
                             program.enter(1);
-                            wire.cutAt(wire.messages() + 2, true);
+                            wire.beforeCommit(() -> wire.cutAt(wire.messages(), true));
                         })))
                 .isInstanceOf(StoreException.class)
                 .hasCauseInstanceOf(OutcomeUnknownException.class);
@@ -545,6 +545,16 @@ abstract class TransactionStateTest {
             atomically(() -> program.till.deposit(1));
         });
         assertBoth(1);
+    }
+
+    @Test
+    void table_isCreatedBesideATransactionThatHasASnapshot() {
+        spring.executeWithoutResult(status -> {
+            sql.queryForList("select * from ledger");
+            atomically(() -> sell(1));
+            atomically(() -> sell(2));
+        });
+        assertBoth(3);
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.metrics.AtomicMeters;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.UndoLog;
@@ -217,6 +218,18 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
+     * Returns a task to run after rows and objects were rolled back to this moment. It forgets the calls that have
+     * {@linkplain #failedHalfway failed} since.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    public Runnable savepoint() {
+        Site failed = halfway;
+        return () -> halfway = failed;
+    }
+
+    /**
      * Returns the number of updates in the deciding transaction.
      *
      * @hidden Internal; not part of the API.
@@ -413,6 +426,12 @@ public final class AtomicUnit extends HeldLocks {
         }
         participants.forEach(each -> each.takeBack(this));
         participants.clear();
+    }
+
+    @Internal
+    @Override
+    protected void joinedCallChanged() {
+        keptCall();
     }
 
     @Override

@@ -37,6 +37,9 @@ public final class Deciders {
          */
         default void rejectForeignTransaction(Site method) {}
 
+        /** Has a task run if the transaction of this thread is rolled back. Does nothing without a transaction. */
+        default void onRollback(Runnable task) {}
+
         /**
          * Returns the database that {@linkplain Decider#knows knows} a name; null if this source has no such database.
          *
@@ -73,6 +76,13 @@ public final class Deciders {
     /** Adds a data source. */
     public void add(Source source) {
         all.add(source);
+    }
+
+    /** Has a task run if a transaction that this thread has begun is rolled back. It replaces any earlier task. */
+    public void onRollback(Runnable task) {
+        for (int i = 0; i < all.size(); i++) { // Indexed loop: avoids an iterator per call.
+            all.get(i).onRollback(task);
+        }
     }
 
     /** Returns the number of data sources. */

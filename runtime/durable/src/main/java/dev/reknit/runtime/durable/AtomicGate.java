@@ -7,8 +7,6 @@ import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.commit.UnitChanges;
 import dev.reknit.runtime.journal.WorkflowBody;
-import dev.reknit.runtime.lock.LeaseRegistry;
-import dev.reknit.runtime.lock.TransactionWatch;
 import dev.reknit.runtime.metrics.AtomicMeters;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.CopyRules;
@@ -41,21 +39,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class AtomicGate {
-    /** Holds the leases of {@code @Locked} methods until the surrounding atomic unit ends. */
-    private enum Units implements TransactionWatch {
-        WATCH;
-
-        @Override
-        public boolean atEnd(Runnable task) {
-            UndoLog log = UndoLog.current();
-            if (log == null || log.unit() == null) {
-                return false;
-            }
-            log.afterwards(task);
-            return true;
-        }
-    }
-
     private final CheckpointGate gate;
 
     /** The meters in the environment that last called the method. */
@@ -125,7 +108,7 @@ public final class AtomicGate {
         Environment environment = Environment.current();
         if (known == null || known.environment() != environment) {
             known = AtomicCalls.of(environment, gate.site());
-            LeaseRegistry.of(environment).watch(Units.WATCH);
+            TransactionUnit.holdLeases(environment);
             calls = known;
         }
         return known;

@@ -52,6 +52,21 @@ public enum StoreCode implements Condition {
             "transaction decision table could not be created",
             "table failure",
             "create the table; @Atomic methods need it to commit this database with durable objects"),
+    DATABASE_COMMITTED_EARLY(
+            ERROR,
+            "SQL statement committed rows without their objects",
+            "method",
+            "call Connection.commit() instead; a rollback or crash now leaves the rows without the objects"),
+    CHANGE_SURVIVED_ROLLBACK(
+            WARN,
+            "transaction was rolled back, but a call in it had committed by itself",
+            "object property",
+            "set the property to on, or make the method @Atomic"),
+    JOIN_WITHOUT_DATA_SOURCE(
+            WARN,
+            "call cannot join transactions, because there is no AtomicDataSource",
+            "method property",
+            "wrap the pool with AtomicDataSource.of at startup; in Spring Boot, set reknit.jdbc.atomic = true"),
     DATABASE_UNAVAILABLE(ERROR, "database unavailable, calls are rejected", "reason", ""),
     DATABASE_AVAILABLE(INFO, "database available again, store resumed", "", ""),
     DATABASE_WRITES_LOST(ERROR, "database has lost acknowledged writes, store stopped", "", ""),

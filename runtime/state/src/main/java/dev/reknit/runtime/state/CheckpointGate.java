@@ -6,7 +6,9 @@ import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.Internal;
 import java.lang.invoke.MethodHandles;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class CheckpointGate {
+    /** Whether any environment has a pool. Until then, calls do not load {@link PoolOrder}. */
+    static volatile boolean hasPools;
+
     private final MethodHandles.Lookup lookup;
     private final String name;
     private final String descriptor;
@@ -104,6 +109,12 @@ public final class CheckpointGate {
         if (known.isEmpty() || self == null) {
             return Scope.UNGUARDED;
         }
+        CommitListener listener = InstanceLock.listenerOf(self);
+        if (listener != null
+                && listener.joinsTransactions()
+                && UndoLog.ofThread().mayJoin(self)) {
+            listener.joinTransaction(this);
+        }
         CheckpointPlan plan = known.get();
         return plan.usesPool().get() ? openAfterPools(plan, self, arguments) : LogScope.open(plan, self, arguments);
     }
@@ -130,6 +141,23 @@ public final class CheckpointGate {
             known = link();
         }
         return known.isEmpty() ? Scope.UNGUARDED : LogScope.open(known.get(), self, arguments, unit);
+    }
+
+    /**
+     * Returns the guard of a transaction that a call of this method joins. It behaves as that of an atomic method with
+     * default attributes.
+     */
+    @Internal
+    public CheckpointGate forTransaction() {
+        CheckpointGate gate = of(lookup, name, descriptor);
+        gate.linked = Objects.requireNonNull(linked).map(CheckpointPlan::forTransaction);
+        return gate;
+    }
+
+    /** As {@link PoolOrder#isUsed}. */
+    @Internal
+    public static boolean hasPools() {
+        return hasPools;
     }
 
     /** Returns the method's location, for messages. */

@@ -14,6 +14,7 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Modifier;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,13 @@ record CheckpointPlan(
 
     private static @Nullable ResultTest test(GuardedMethod method, String attribute, String name) {
         return name.isEmpty() ? null : method.resultTest(attribute, name);
+    }
+
+    /** As {@link CheckpointGate#forTransaction}. */
+    CheckpointPlan forTransaction() {
+        long defaultLockTimeout = Nanos.of(10, ChronoUnit.SECONDS);
+        return new CheckpointPlan(
+                method, FailureMatcher.any(), rejects, false, Answer.SAFE, defaultLockTimeout, layouts, usesPool);
     }
 
     /** Returns the method's location, for events. */

@@ -57,6 +57,17 @@ public interface CommitListener {
      */
     default void entering(Site site) {}
 
+    /** Returns whether a call on the object joins the database transaction of its thread, as an atomic call does. */
+    default boolean joinsTransactions() {
+        return false;
+    }
+
+    /**
+     * Begins a unit in the database transaction of this thread, if there is one. Called before a call outside of any
+     * unit, if the object {@link #joinsTransactions}. An exception prevents the call.
+     */
+    default void joinTransaction(CheckpointGate method) {}
+
     /**
      * Called when an outermost call on the object, or a transaction, is about to release the object's lock. Must not
      * block.

@@ -7,6 +7,8 @@ import dev.reknit.Redundant;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.UndoPoint;
 import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
 import java.lang.reflect.Field;
@@ -78,6 +80,10 @@ public abstract class HeldLocks {
     /** Called before the rollback, when the outermost call has failed or its result was rejected. Must not throw. */
     protected abstract void takeBack();
 
+    /** Called when a nested call has changed an object that {@linkplain CommitListener#joinsTransactions joins}. */
+    @Internal
+    protected void joinedCallChanged() {}
+
     /** Called when a call has acquired a lock after waiting for it. */
     protected void waited(long nanos) {}
 
@@ -98,6 +104,37 @@ public abstract class HeldLocks {
         if (refusal != null) {
             throw new RefusedCallException(site + " is refused: " + refusal);
         }
+    }
+
+    /** Sets a savepoint. Returns null if this thread is not logging the changes of this transaction. */
+    @Internal
+    @SuppressWarnings("exports") // Only Reknit's modules call this.
+    public final @Nullable UndoPoint setUndoPoint() {
+        UndoLog log = activeLog();
+        return log == null ? null : ScopeSavepoint.set(log);
+    }
+
+    /**
+     * Returns a value that differs from an earlier one if this transaction has made a call or a change in between. A
+     * repeated write of the running method counts only if a savepoint was set since its last write.
+     *
+     * @return null if this thread is not logging the changes of this transaction
+     */
+    @Internal
+    public final @Nullable Object progress() {
+        UndoLog log = activeLog();
+        return log == null ? null : ScopeSavepoint.progress(log);
+    }
+
+    /** Returns whether this is the transaction of this thread, and no call is running within its outermost scope. */
+    @Internal
+    public final boolean isBetweenCalls() {
+        return current() == this && UndoLog.ofThread().depth() > 0 && ScopeSavepoint.areAllFrom(UndoLog.ofThread(), 1);
+    }
+
+    private @Nullable UndoLog activeLog() {
+        UndoLog log = UndoLog.current();
+        return log != null && log.unit() == this ? log : null;
     }
 
     /** Enumerates the held locks. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.Atomic;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
@@ -49,6 +50,12 @@ final class LogScope extends CopyingScope {
 
     /** The error from verifying a rollback, or null. It is thrown when the scope has ended. */
     private @Nullable AssertionError unverified;
+
+    /** Null if this is the scope of a call. */
+    private @Nullable ScopeSavepoint savepoint;
+
+    /** For a savepoint, the listener of the call in which it was set. */
+    private @Nullable CommitListener inherited;
 
     LogScope(UndoLog log, int depth) {
         super(log, depth);
@@ -120,11 +127,33 @@ final class LogScope extends CopyingScope {
         return scope.opened(plan, self, arguments);
     }
 
+    /** Opens the scope of a savepoint. As at the start of a call, it copies the untracked fields of the receivers. */
+    static void openSavepoint(UndoLog log, ScopeSavepoint point) {
+        LogScope around = log.scope(log.depth() - 1);
+        LogScope scope = log.open(Objects.requireNonNull(around.plan), null, null);
+        scope.savepoint = point;
+        scope.inherited = around.listener();
+        scope.opening = true;
+        try {
+            for (int i = 0; i < scope.depth; i++) {
+                LogScope call = log.scope(i);
+                if (call.self != null) {
+                    scope.copyRoots(Objects.requireNonNull(call.plan), call.self, null);
+                }
+            }
+        } finally {
+            scope.opening = false;
+        }
+    }
+
     private static void refuseWithin(UndoLog log, CheckpointPlan plan) {
         if (log.depth() > 0) {
             CheckpointPlan around = Objects.requireNonNull(log.scope(log.depth() - 1).plan);
-            throw new RefusedCallException(plan.site() + " is @Atomic and called by " + around.site()
-                    + ", which is not: its rollback would undo a committed transaction. Make that method @Atomic,"
+            String why = plan.method().annotation(Atomic.class) != null
+                    ? " is @Atomic and called by " + around.site() + ", which is not"
+                    : " joins the database transaction and is called by " + around.site() + ", which does not";
+            throw new RefusedCallException(plan.site() + why
+                    + ": its rollback would undo a committed transaction. Make that method @Atomic,"
                     + " too, or call this one from outside");
         }
     }
@@ -195,6 +224,15 @@ final class LogScope extends CopyingScope {
             touches = new ScopeTouches(log);
         }
         return touches;
+    }
+
+    int touchCount() {
+        return touches == null ? 0 : touches.all().size();
+    }
+
+    @Nullable
+    ScopeSavepoint savepoint() {
+        return savepoint;
     }
 
     boolean hasTouched(Object object) {
@@ -417,11 +455,16 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    /** Rolls back and closes the scopes of nested calls that overflowed the stack before they could close them. */
+    /**
+     * Releases the savepoints of this call. Also rolls back and closes the scopes of nested calls that overflowed the
+     * stack before they could close them.
+     */
     private void endInner() {
         while (log.depth() > depth + 1) {
             LogScope inner = log.scope(log.depth() - 1);
-            inner.undo(new ArrayList<>());
+            if (inner.savepoint == null) {
+                inner.undo(new ArrayList<>());
+            }
             inner.end();
         }
     }
@@ -513,7 +556,11 @@ final class LogScope extends CopyingScope {
                 Keeper.committed(log, 0);
             }
         }
-        if (held != null && heldBefore == 0 && held.listener() != null && log.unit() == null) {
+        HeldLocks unit = log.unit();
+        if (unit != null && held != null && !undone && isJoinedChange()) {
+            unit.joinedCallChanged();
+        }
+        if (held != null && heldBefore == 0 && held.listener() != null && unit == null) {
             CheckpointPlan called = Objects.requireNonNull(plan);
             held.leaving(undone ? Answer.SAFE : called.answer(), called.site());
         }
@@ -536,6 +583,8 @@ final class LogScope extends CopyingScope {
         lock = null;
         copied = null;
         wrappers = null;
+        savepoint = null;
+        inherited = null;
         AssertionError wrong = unverified;
         if (expected != null) {
             expected = null;
@@ -550,6 +599,15 @@ final class LogScope extends CopyingScope {
         }
         if (wrong != null) {
             throw wrong;
+        }
+    }
+
+    private boolean isJoinedChange() {
+        CommitListener listener = listener();
+        try {
+            return listener != null && listener.joinsTransactions() && log.mark() != referencesBefore && isChanged();
+        } catch (VirtualMachineError exhausted) {
+            return true; // The scope must end.
         }
     }
 
@@ -598,7 +656,7 @@ final class LogScope extends CopyingScope {
     @Override
     @Nullable
     CommitListener listener() {
-        return lock == null ? null : lock.listener();
+        return lock == null ? inherited : lock.listener();
     }
 
     boolean isOn(InstanceLock object) {

@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class PoolOrder {
-    /** Whether any environment has a pool. Until then, calls skip the lookup. */
-    private static volatile boolean isUsed;
-
     private final List<Pool> pools = new CopyOnWriteArrayList<>();
 
     /**
@@ -63,7 +60,7 @@ public final class PoolOrder {
     /** Adds a pool. Its connections are reserved after those of all pools added earlier. */
     public void add(Pool pool) {
         pools.add(pool);
-        isUsed = true;
+        CheckpointGate.hasPools = true;
     }
 
     /** Removes a pool that closes. */
@@ -73,7 +70,7 @@ public final class PoolOrder {
 
     /** Returns whether any environment has a pool; if not, no call has to reserve a connection. */
     public static boolean isUsed() {
-        return isUsed;
+        return CheckpointGate.hasPools;
     }
 
     /**

@@ -41,6 +41,11 @@ final class ScopeIds {
         return next++;
     }
 
+    /** Returns a number that changes with each new scope. */
+    long peek() {
+        return next;
+    }
+
     private void draw() {
         if (limit > 0) {
             usedUp.add(new Lot(first, limit));

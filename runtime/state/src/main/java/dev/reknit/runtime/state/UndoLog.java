@@ -95,6 +95,7 @@ public final class UndoLog extends EntryStack {
     /** The number of further class initializers that are running within the initializer that this log serves. */
     private int initializers;
 
+    private boolean isApart;
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> afterwards = new ArrayList<>(0);
 
@@ -160,16 +161,16 @@ public final class UndoLog extends EntryStack {
     /** Runs a task as if this thread were in no scope. */
     public static void apart(Runnable task) {
         UndoLog before = LOGS.get();
-        if (before == NONE) {
-            task.run();
-            return;
-        }
-        LOGS.set(new UndoLog(ScopeSlot.ofThread()));
+        UndoLog apart = new UndoLog(ScopeSlot.ofThread());
+        apart.isApart = true;
+        LOGS.set(apart);
         try {
             task.run();
         } finally {
             LOGS.set(before);
-            before.slot.enter();
+            if (before != NONE) {
+                before.slot.enter();
+            }
         }
     }
 
@@ -519,6 +520,15 @@ public final class UndoLog extends EntryStack {
     void begin(HeldLocks begun) {
         afterwards.add(0, this::endUnit);
         unit = begun;
+    }
+
+    /** Returns whether a call may begin a transaction. Recovery and nested calls on the same object may not. */
+    boolean mayJoin(Object self) {
+        return unit == null
+                && !busy
+                && !isApart
+                && suspended == null
+                && !InstanceLock.of(self).isHeldByCurrentThread();
     }
 
     private void endUnit() {

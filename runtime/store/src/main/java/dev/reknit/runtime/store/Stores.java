@@ -6,6 +6,7 @@ import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private static final String TYPE = "type";
     private static final String ON_FAILURE = "onFailure";
+    private static final String JOIN = "joinTransactions";
     private static final String SKIP_ENTRIES = "skipEntries";
     private static final String GIVE_UP = "giveUp";
     private static final List<String> SHIPPING_KEYS = List.of(
@@ -46,6 +48,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private final Map<String, Store> open = new LinkedHashMap<>();
     private final Map<String, Optional<SharedStore>> shared = new HashMap<>();
     private final Map<String, OnFailure> sharedOnFailure = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> joining = new ConcurrentHashMap<>();
     private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
     private final List<Runnable> beforeClosing = new ArrayList<>();
     private final List<Runnable> atEnd = new ArrayList<>();
@@ -121,6 +124,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         environment.configuration().checkReadable("store " + name, loader);
         StoreSettings settings = settings(name, loader);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
+        joining.put(name, settings.flag(JOIN, false));
         add(name, new NamedStore(name, decorated(store, settings), onFailure, environment));
         LeaseRegistry.of(environment)
                 .storeBound(name, store.files() instanceof RemoteFolder remote ? remote::openLocks : null);
@@ -234,6 +238,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             StoreSettings settings = settingsToOpen(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).replicate(settings));
             known.ifPresent(each -> passOver(settings, each::close));
+            if (known.isPresent() && joinsTransactions(name)) {
+                known.get().close();
+                throw settings.refused(JOIN, "a cluster cannot commit with a database. Remove the property");
+            }
             replicated.put(name, known);
         }
         return known.orElse(null);
@@ -345,6 +353,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
+        joining.put(name, settings.flag(JOIN, false));
         return settings;
     }
 
@@ -382,7 +391,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private static Set<String> words(Map<String, StoreProvider> providers) {
         TreeSet<String> words = new TreeSet<>(
-                List.of(TYPE, ON_FAILURE, SKIP_ENTRIES, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
+                List.of(TYPE, ON_FAILURE, JOIN, SKIP_ENTRIES, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
         providers.values().forEach(each -> words.addAll(each.words()));
         return words;
     }
@@ -425,6 +434,16 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public StoreSettings part(String name, String part, Set<String> words, @Nullable ClassLoader loader) {
         return new StoreSettings(name, part + ".", words, loader, configuration(name, loader));
+    }
+
+    /**
+     * Returns whether all calls on the objects of an open store join the surrounding transaction.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    public boolean joinsTransactions(String name) {
+        return joining.getOrDefault(name, false);
     }
 
     /**

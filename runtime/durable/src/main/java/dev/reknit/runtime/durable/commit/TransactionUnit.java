@@ -1,12 +1,15 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicCalls;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.PendingUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.event.AtomicEvent;
+import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.lock.TransactionWatch;
 import dev.reknit.runtime.metrics.AtomicMeters;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.PoolOrder;
@@ -15,22 +18,39 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The atomic unit of a transaction that began before the first atomic method. Its scope encloses those of all atomic
- * methods in the transaction. So the objects that they change stay locked, and can be rolled back, until the
+ * The atomic unit of a transaction that began before the first call that joins it. Its scope encloses those of all
+ * later calls in the transaction. So the objects that they change stay locked, and can be rolled back, until the
  * transaction ends. Not thread-safe.
  */
 public final class TransactionUnit implements PendingUnit {
+    /** Holds the leases of {@code @Locked} methods until the surrounding atomic unit ends. */
+    private enum Units implements TransactionWatch {
+        WATCH;
+
+        @Override
+        public boolean atEnd(Runnable task) {
+            UndoLog log = UndoLog.current();
+            if (log == null || log.unit() == null) {
+                return false;
+            }
+            log.afterwards(task);
+            return true;
+        }
+    }
+
     private final AtomicUnit unit;
     private final Scope scope;
-    private final UndoLog log;
-
     private final AtomicMeters meters;
 
-    private TransactionUnit(AtomicUnit unit, Scope scope, UndoLog log, AtomicMeters meters) {
+    private TransactionUnit(AtomicUnit unit, Scope scope, AtomicMeters meters) {
         this.meters = meters;
         this.unit = unit;
         this.scope = scope;
-        this.log = log;
+    }
+
+    /** Makes the units of an environment hold the leases that are acquired in them. Idempotent. */
+    public static void holdLeases(Environment environment) {
+        LeaseRegistry.of(environment).watch(Units.WATCH);
     }
 
     /**
@@ -41,17 +61,31 @@ public final class TransactionUnit implements PendingUnit {
      */
     public static @Nullable AtomicUnit begin(CheckpointGate gate, AtomicMeters meters) {
         OuterTransaction transaction = Deciders.of(Environment.current()).surrounding(gate.site());
-        if (transaction == null) {
-            return null;
+        return transaction == null ? null : begin(transaction, gate, meters);
+    }
+
+    /** As the other {@code begin}, for a method that is not atomic. The first atomic call sets the lock timeout. */
+    static void join(CheckpointGate gate) {
+        Environment environment = Environment.current();
+        OuterTransaction transaction = Deciders.of(environment).surrounding(gate.site());
+        if (transaction != null) {
+            holdLeases(environment);
+            AtomicMeters meters = AtomicCalls.of(environment, gate.site()).meters();
+            AtomicUnit unit = begin(transaction, gate.forTransaction(), meters);
+            if (unit != null) {
+                unit.delegateLimit();
+            }
         }
+    }
+
+    private static @Nullable AtomicUnit begin(OuterTransaction transaction, CheckpointGate gate, AtomicMeters meters) {
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
         Scope scope = PoolOrder.open(gate.site(), PoolOrder.Call.OTHER, () -> gate.open(null, null, unit));
-        UndoLog log = scope.log();
-        if (log == null) {
+        if (scope.log() == null) {
             return null;
         }
         unit.decidedBy(transaction);
-        transaction.attach(new TransactionUnit(unit, scope, log, meters));
+        transaction.attach(new TransactionUnit(unit, scope, meters));
         return unit;
     }
 
@@ -62,7 +96,7 @@ public final class TransactionUnit implements PendingUnit {
 
     @Override
     public boolean isFree() {
-        return AtomicUnit.current() == unit && log.depth() == 1;
+        return unit.isBetweenCalls();
     }
 
     @Override

@@ -4,18 +4,22 @@ import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CommitTarget;
+import dev.reknit.runtime.durable.commit.SurroundingTransactions;
 import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.journal.EffectLogging;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.Answer;
 import dev.reknit.runtime.state.ChangedObjects;
+import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.Stores;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +37,24 @@ final class CallListener implements JournalOwner, CommitTarget {
     private final ObjectContext context;
     private final CallJournal calls;
     private final Checkpointer checkpointer;
+    private final boolean joinsTransactions;
+
+    /** Created on demand, because most applications have no database. A race only creates a second one. */
+    private @Nullable SurroundingTransactions transactions;
 
     CallListener(DurableObject durable) {
         this.durable = durable;
         this.context = durable.context();
         this.calls = durable.calls();
         this.checkpointer = durable.checkpointer();
+        this.joinsTransactions = !isOfRuntime()
+                && Stores.of(context.store().environment())
+                        .joinsTransactions(context.type().store());
+    }
+
+    /** Reknit's own objects, such as those of workflows, decide for themselves which calls are atomic. */
+    private boolean isOfRuntime() {
+        return context.object() instanceof StoreChoice;
     }
 
     DurableObject durable() {
@@ -133,7 +149,32 @@ final class CallListener implements JournalOwner, CommitTarget {
         if (calls.callEnded(log, from, settled)) {
             calls.earlyReads().changed();
             checkpointer.changedByCall();
+            if (CheckpointGate.hasPools() && !joinsTransactions && !isOfRuntime()) {
+                transactions().changedAlone();
+            }
         }
+    }
+
+    @Override
+    public boolean joinsTransactions() {
+        return joinsTransactions;
+    }
+
+    /** The calls of a factory belong to the construction, which no rollback undoes. */
+    @Override
+    public void joinTransaction(CheckpointGate method) {
+        if (context.isReady() && !Activation.isActive()) {
+            transactions().join(method);
+        }
+    }
+
+    private SurroundingTransactions transactions() {
+        SurroundingTransactions known = transactions;
+        if (known == null) {
+            known = new SurroundingTransactions(context);
+            transactions = known;
+        }
+        return known;
     }
 
     @Override

@@ -1,0 +1,124 @@
+package dev.reknit.jdbc.transaction;
+
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A number that is stored inside a transaction, so that every rollback resets it to its value at the savepoint, or to
+ * 0. For the thread of the transaction.
+ */
+sealed interface TransactionCounter {
+    /** Returns the number that the transaction has now. */
+    long read(Connection connection) throws SQLException;
+
+    /** Sets the number. Returns false if the transaction did not have the expected one. */
+    boolean replace(Connection connection, long expected, long next) throws SQLException;
+
+    /** Leaves nothing behind for the commit. Returns false if the transaction did not have the expected number. */
+    boolean remove(Connection connection, long expected) throws SQLException;
+
+    /** Returns whether the counter has revealed that an SQL statement committed the transaction. */
+    default boolean wasCommitted() {
+        return false;
+    }
+
+    /**
+     * A setting of PostgreSQL, which needs no privilege, no write and no snapshot. Its local value ends with the
+     * transaction. A commit then uncovers the value of the session, and a rollback does not.
+     */
+    final class Setting implements TransactionCounter {
+        private static final String NAME = "reknit.changes";
+
+        /** An expression for the text of the setting, which {@link #parse} reads. */
+        static final String VALUE = "coalesce(current_setting('" + NAME + "', true), '')";
+
+        private static final String COMMITTED = " committed";
+
+        /** Distinguishes this transaction from earlier ones of the session. */
+        private final String prefix =
+                Long.toHexString(ThreadLocalRandom.current().nextLong()) + " ";
+
+        private boolean wasCommitted;
+
+        @Override
+        public long read(Connection connection) throws SQLException {
+            return parse(Sql.run(connection, "show " + NAME).get(0));
+        }
+
+        @Override
+        public boolean replace(Connection connection, long expected, long next) throws SQLException {
+            String value = NAME + " = '" + prefix + next;
+            String set = "set " + value + COMMITTED + "'; set local " + value + "'";
+            try (Statement statement = connection.createStatement()) {
+                if (!statement.execute(expected == 0 ? set : "show " + NAME + "; " + set)) {
+                    return true;
+                }
+                try (ResultSet shown = statement.getResultSet()) {
+                    return shown.next() && parse(shown.getString(1)) == expected;
+                }
+            }
+        }
+
+        @Override
+        public boolean remove(Connection connection, long expected) throws SQLException {
+            return read(connection) == expected;
+        }
+
+        long parse(String value) {
+            if (!value.startsWith(prefix)) {
+                return 0;
+            }
+            wasCommitted |= value.endsWith(COMMITTED);
+            return Long.parseLong(value.substring(prefix.length()).replace(COMMITTED, ""));
+        }
+
+        @Override
+        public boolean wasCommitted() {
+            return wasCommitted;
+        }
+    }
+
+    /** A row of the {@link DecisionTable} that never commits. The variables of MySQL and H2 ignore rollbacks. */
+    final class Row implements TransactionCounter {
+        private final String table;
+        private final boolean isMySql;
+        private final String id = "changes " + UUID.randomUUID();
+
+        Row(DecisionTable decisions) {
+            this.table = decisions.schema() + ".reknit_decision";
+            this.isMySql = decisions.dialect() == Dialect.MYSQL;
+        }
+
+        @Override
+        public long read(Connection connection) throws SQLException {
+            return Sql.number(connection, "select written from " + table + " where id = ?", id);
+        }
+
+        @Override
+        public boolean replace(Connection connection, long expected, long next) throws SQLException {
+            if (expected == 0) {
+                String insert = "insert into " + table + " (id, kept, stores, method, written)";
+                return Sql.update(connection, insert + " values (?, false, 0, '', ?)", id, next) == 1;
+            }
+            String update = "update " + byKey() + " set written = ? where id = ? and written = ?";
+            return Sql.update(connection, update, next, id, expected) == 1;
+        }
+
+        @Override
+        public boolean remove(Connection connection, long expected) throws SQLException {
+            String delete = (isMySql ? "delete d from " : "delete from ") + byKey() + " where id = ? and written = ?";
+            return Sql.update(connection, delete, id, expected) == 1;
+        }
+
+        /** MySQL would otherwise scan a small table, and wait for the rows of other transactions. */
+        private String byKey() {
+            return isMySql ? table + " d force index (primary)" : table;
+        }
+    }
+}

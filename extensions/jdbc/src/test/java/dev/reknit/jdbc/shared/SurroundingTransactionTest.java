@@ -1,0 +1,495 @@
+package dev.reknit.jdbc.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.AtomicDataSource;
+import dev.reknit.jdbc.JakartaTransactions;
+import dev.reknit.jdbc.Program;
+import dev.reknit.jdbc.Wallet;
+import dev.reknit.jdbc.transaction.Narayana;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.StoreCode;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.LongStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Calls that join the application's transaction, and follow its savepoints. */
+@Timeout(120)
+@Tag("integration")
+public class SurroundingTransactionTest {
+    enum Kind {
+        FOLDER,
+        SHARED
+    }
+
+    private final HikariDataSource pool = new HikariDataSource();
+
+    @TempDir
+    Path folder;
+
+    private Kind kind;
+    private SharedNode node;
+    private Environment.Binding bound;
+    private DataSource source;
+    private JdbcTemplate sql;
+    private TransactionTemplate spring;
+
+    /** Creates an empty database. */
+    protected String newUrl() {
+        return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    }
+
+    private void start(Kind of) {
+        start(of, "on", false);
+    }
+
+    private void start(Kind of, String joins, boolean isJakarta) {
+        kind = of;
+        pool.setJdbcUrl(newUrl());
+        pool.setMinimumIdle(0);
+        Program.createLedger(pool);
+        node = newNode().set("joinTransactions", joins);
+        bound = node.environment.bind();
+        AtomicDataSource atomic = AtomicDataSource.of(isJakarta ? Narayana.enlisting(pool) : pool);
+        source = atomic;
+        sql = new JdbcTemplate(source);
+        if (isJakarta) {
+            JakartaTransactions jakarta = JakartaTransactions.of(Narayana.MANAGER, atomic);
+            spring = new TransactionTemplate(new JtaTransactionManager(jakarta, jakarta));
+        } else {
+            spring = new TransactionTemplate(new DataSourceTransactionManager(source));
+            spring.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+        }
+        if (pool.getJdbcUrl().startsWith("jdbc:m")) {
+            ann().atomically(this::rows); // MySQL cannot read a table that is newer than a transaction.
+        }
+    }
+
+    private SharedNode newNode() {
+        SharedNode created = new SharedNode(pool).pause();
+        return kind == Kind.SHARED ? created : created.set("type", "folder").set("folder", folder.toString());
+    }
+
+    @AfterEach
+    void end() {
+        assertThat(AtomicUnit.current()).isNull();
+        if (bound != null) {
+            bound.close();
+            node.close();
+        }
+        pool.close();
+    }
+
+    private Wallet.Rich ann() {
+        return node.get("ann");
+    }
+
+    private void insert(long amount) {
+        sql.update("insert into ledger values (?)", amount);
+    }
+
+    /** Changes a row and the object, without an atomic method. */
+    private void pay(long amount) {
+        ann().add(amount);
+        insert(amount);
+    }
+
+    private void commit(Runnable body) {
+        spring.executeWithoutResult(status -> body.run());
+    }
+
+    private void rollBack(Runnable body) {
+        assertThatThrownBy(() -> commit(() -> {
+                    body.run();
+                    throw new ArithmeticException();
+                }))
+                .isInstanceOf(ArithmeticException.class)
+                .hasNoSuppressedExceptions();
+    }
+
+    /** Checks the rows, the live object, and the object as another process loads it. */
+    private void assertBoth(long... amounts) {
+        List<Long> expected = LongStream.of(amounts).boxed().toList();
+        assertThat(new JdbcTemplate(pool).queryForList("select amount from ledger", Long.class))
+                .containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(ann().amounts()).isEqualTo(expected);
+        node.close();
+        try (SharedNode other = newNode()) {
+            other.call(() -> AtomicDataSource.of(pool));
+            assertThat(other.get("ann").amounts()).isEqualTo(expected);
+            assertThat(other.get("ann").size()).isEqualTo(amounts.length);
+        }
+    }
+
+    private List<Object> warnings() {
+        return node.warnings().stream().<Object>map(Event::eventCode).toList();
+    }
+
+    // ---- joining
+
+    @ParameterizedTest
+    @EnumSource
+    void callsThatAreNotAtomic_followTheTransaction(Kind of) {
+        start(of);
+        checkCallsFollow();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void callsThatAreNotAtomic_followJakartasTransaction(Kind of) {
+        start(of, "on", true);
+        checkCallsFollow();
+    }
+
+    private void checkCallsFollow() {
+        rollBack(() -> pay(100));
+        rollBack(() -> ann().addUnjournaled(200));
+        commit(() -> pay(1));
+        commit(() -> {
+            insert(2);
+            ann().addUnjournaled(2);
+            ann().atomically(() -> pay(3));
+        });
+        commit(() -> ann().add(4));
+        insert(4);
+        pay(5);
+        assertThat(warnings()).isEmpty();
+        assertBoth(1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void joinedCallOnASharedStore_needsNoSecondConnection() {
+        start(Kind.SHARED);
+        assumeTrue(!pool.getJdbcUrl().startsWith("jdbc:m"), "MySQL looks the row up before it locks it");
+        commit(() -> pay(1));
+        int before = node.wire.messages();
+        commit(() -> pay(2));
+        assertThat(node.wire.messages()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void withoutTheSetting_theFirstChangeThatSurvivesARollbackIsLogged(Kind of) {
+        start(of, "off", false);
+        checkLogged();
+    }
+
+    @Test
+    void withoutTheSetting_aChangeThatSurvivesJakartasRollbackIsLogged() {
+        start(Kind.FOLDER, "off", true);
+        checkLogged();
+    }
+
+    private void checkLogged() {
+        pay(1);
+        commit(() -> pay(2));
+        rollBack(() -> ann().amounts());
+        rollBack(() -> ann().atomically(() -> pay(100)));
+        assertThat(warnings()).isEmpty();
+        rollBack(() -> pay(3));
+        rollBack(() -> pay(4));
+        assertThat(warnings()).containsExactly(StoreCode.CHANGE_SURVIVED_ROLLBACK);
+        assertThat(ann().amounts()).containsExactly(1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void settingWithoutADataSource_isLogged() {
+        kind = Kind.FOLDER;
+        try (SharedNode alone = newNode().set("joinTransactions", "on")) {
+            alone.call(() -> alone.get("ann").add(1) + alone.get("ann").add(1));
+            assertThat(alone.warnings())
+                    .extracting(Event::eventCode)
+                    .containsExactly(StoreCode.JOIN_WITHOUT_DATA_SOURCE);
+        }
+    }
+
+    @Test
+    void transactionThatCannotBeJoined_rejectsTheCall() {
+        start(Kind.FOLDER);
+        assertThatThrownBy(() -> new TransactionTemplate(new DataSourceTransactionManager(pool))
+                        .executeWithoutResult(status -> ann().add(1)))
+                .isInstanceOf(RefusedCallException.class);
+        assertBoth();
+    }
+
+    @Test
+    void secondTransaction_mayReadObjectsButNotChangeThem() {
+        start(Kind.FOLDER);
+        TransactionTemplate second = new TransactionTemplate(spring.getTransactionManager());
+        second.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        commit(() -> {
+            ann().add(1);
+            second.executeWithoutResult(status -> insert(ann().amounts().get(0)));
+        });
+        assertThatThrownBy(() -> commit(() -> {
+                    ann().add(100);
+                    second.executeWithoutResult(status -> pay(200));
+                }))
+                .hasStackTraceContaining("cannot commit apart");
+        assertBoth(1);
+    }
+
+    // ---- savepoints
+
+    @ParameterizedTest
+    @EnumSource
+    void batch_losesOnlyTheNestedTransactionsThatAreRolledBack(Kind of) {
+        start(of, "off", false);
+        commit(() -> {
+            rollBack(() -> ann().atomically(() -> pay(100)));
+            commit(() -> ann().atomically(() -> pay(1)));
+            rollBack(() -> ann().atomically(() -> pay(200)));
+            assertThat(ann().size()).isOne();
+            commit(() -> ann().atomically(() -> pay(2)));
+            rollBack(() -> pay(300));
+        });
+        assertBoth(1, 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void nestedCallThatFailsAfterAnUpdate_leavesTheBatchUsable(Kind of) {
+        start(of);
+        commit(() -> {
+            for (long amount : new long[] {1, 5_000, 2}) {
+                try {
+                    commit(() -> ann().atomically(() -> {
+                        pay(amount % 1_000);
+                        ann().add(0);
+                        insert(amount - amount % 1_000); // A constraint rejects large amounts.
+                    }));
+                } catch (DataAccessException rejected) {
+                    assertThat(amount).isEqualTo(5_000);
+                }
+            }
+        });
+        assertBoth(1, 0, 2, 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void savepointsInSqlText_areFollowedWhateverTheirNames(Kind of) {
+        start(of);
+        checkTextSavepoints();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void savepointsInSqlText_areFollowedInJakartasTransaction(Kind of) {
+        start(of, "on", true);
+        checkTextSavepoints();
+    }
+
+    private void checkTextSavepoints() {
+        String name = pool.getJdbcUrl().startsWith("jdbc:m") ? "`s 1`" : "\"s 1\"";
+        commit(() -> {
+            sql.execute("savepoint early");
+            pay(100);
+            sql.execute("rollback to savepoint early");
+            ann().atomically(() -> pay(1));
+            sql.execute("savepoint " + name);
+            insert(200);
+            sql.execute("rollback to savepoint " + name);
+            ann().add(300);
+            sql.update("rollback to savepoint " + name);
+            assertThat(ann().size()).isOne();
+            pay(2);
+        });
+        assertBoth(1, 2);
+    }
+
+    @Test
+    void rollbackAsSqlText_undoesTheObjectsOrFailsTheAtomicCall() {
+        start(Kind.FOLDER);
+        commit(() -> {
+            pay(100);
+            sql.execute("rollback");
+            pay(1);
+        });
+        assertThatThrownBy(() -> ann().atomically(() -> {
+                    pay(200);
+                    sql.execute("rollback");
+                    pay(300);
+                }))
+                .isInstanceOf(RefusedCallException.class);
+        assertBoth(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void rollbackHiddenBehindAnotherStatement_failsTheCommit(Kind of) {
+        start(of);
+        assumeTrue(!pool.getJdbcUrl().startsWith("jdbc:m"), "a text has one statement");
+        for (Runnable then : List.<Runnable>of(() -> {}, () -> pay(300))) {
+            assertThatThrownBy(() -> commit(() -> {
+                        sql.execute("savepoint s");
+                        pay(100);
+                        sql.execute("insert into ledger values (200); rollback to savepoint s");
+                        then.run();
+                    }))
+                    .hasStackTraceContaining("the objects could not follow");
+        }
+        assertBoth();
+    }
+
+    @Test
+    void rollbackInAProcedure_failsTheCall() {
+        start(Kind.FOLDER);
+        assumeTrue(pool.getJdbcUrl().startsWith("jdbc:mysql"), "only this test server can run one");
+        Program.run(pool, "create procedure undo_all() begin rollback; select 1; end");
+        assertThatThrownBy(() -> ann().atomically(() -> {
+                    pay(100);
+                    sql.queryForList("call undo_all()");
+                }))
+                .hasMessageContaining("the objects could not follow");
+        assertBoth();
+    }
+
+    @Test
+    void commitAsSqlText_isLoggedAndNotTakenForARollback() {
+        start(Kind.FOLDER);
+        assumeTrue(pool.getJdbcUrl().startsWith("jdbc:postgresql"), "the other databases reject the statement");
+        commit(() -> {
+            pay(1);
+            sql.execute("commit");
+            pay(2);
+        });
+        assertThat(warnings()).containsExactly(StoreCode.DATABASE_COMMITTED_EARLY);
+        assertBoth(1, 2);
+    }
+
+    @Test
+    void savepointThatOutlivesItsCall_failsTheCommit() throws SQLException {
+        start(Kind.FOLDER);
+        try (Connection connection = source.getConnection()) {
+            connection.setAutoCommit(false);
+            Savepoint[] inner = new Savepoint[1];
+            ann().atomically(() -> {
+                pay(100);
+                inner[0] = call(connection::setSavepoint);
+                pay(200);
+            });
+            connection.rollback(inner[0]);
+            assertThatThrownBy(connection::commit).hasMessageContaining("the objects could not follow");
+        }
+        assertBoth();
+    }
+
+    @Test
+    void outboxMessageOfARolledBackSavepoint_isNotDelivered() throws InterruptedException {
+        start(Kind.SHARED);
+        BlockingQueue<String> delivered = new LinkedBlockingQueue<>();
+        node.deliveringTo(delivered::add).resume();
+        commit(() -> {
+            rollBack(() -> node.mailbox("box").send("lost"));
+            commit(() -> node.mailbox("box").send("kept"));
+        });
+        assertThat(delivered.take()).isEqualTo("kept");
+    }
+
+    @Test
+    void longBatch_keepsFollowingItsSavepoints() {
+        start(Kind.FOLDER);
+        commit(() -> {
+            for (int i = 0; i < 300; i++) {
+                pay(1);
+                sql.execute("savepoint s" + i);
+            }
+            pay(100);
+            sql.execute("rollback to savepoint s299");
+        });
+        assertBoth(LongStream.generate(() -> 1).limit(300).toArray());
+    }
+
+    /** The rows are the model: the object has to have exactly the amounts that the database has kept. */
+    @ParameterizedTest
+    @EnumSource
+    void randomNesting_keepsRowsAndObjectsEqual(Kind of) {
+        start(of);
+        long seed = Long.getLong("reknit.seed", 1);
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        for (int i = 0; i < 25; i++) {
+            commit(() -> randomSteps(random, 3));
+            assertThat(ann().amounts()).containsExactlyInAnyOrderElementsOf(rows());
+        }
+        assertBoth(ann().amounts().stream().mapToLong(each -> each).toArray());
+    }
+
+    private List<Long> rows() {
+        return sql.queryForList("select amount from ledger", Long.class);
+    }
+
+    private void randomSteps(Random random, int depth) {
+        for (int steps = random.nextInt(4); steps >= 0; steps--) {
+            Runnable inner = () -> randomSteps(random, depth - 1);
+            long amount = random.nextInt(1_000);
+            switch (random.nextInt(depth == 0 ? 4 : 9)) {
+                case 0 -> pay(amount);
+                case 1 -> {
+                    insert(amount);
+                    ann().addUnjournaled(amount);
+                }
+                case 2 -> assertThat(ann().size()).isEqualTo(rows().size());
+                case 3 ->
+                    assertThatThrownBy(() -> ann().atomically(() -> {
+                                ann().add(amount);
+                                rows();
+                                ann().add(amount);
+                                rows();
+                                throw new ArithmeticException();
+                            }))
+                            .isInstanceOf(ArithmeticException.class);
+                case 4 -> commit(inner);
+                case 5 -> rollBack(inner);
+                case 6 -> ann().atomically(inner);
+                case 7 ->
+                    rollBack(() -> ann().atomically(() -> {
+                        inner.run();
+                        throw new ArithmeticException();
+                    }));
+                default -> {
+                    sql.execute("savepoint level" + depth);
+                    inner.run();
+                    sql.execute("rollback to savepoint level" + depth);
+                }
+            }
+        }
+    }
+
+    private static <T> T call(Callable<T> task) {
+        try {
+            return task.call();
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.state.CheckpointGate;
+
+/** Relates the calls on an object that are not atomic to the database transaction around them. Thread-safe. */
+public final class SurroundingTransactions implements Runnable {
+    private final ObjectContext object;
+    private final Deciders deciders;
+
+    public SurroundingTransactions(ObjectContext object) {
+        this.object = object;
+        this.deciders = Deciders.of(object.store().environment());
+    }
+
+    /** Makes a call join the transaction of this thread, if there is one. */
+    public void join(CheckpointGate method) {
+        if (deciders.size() > 0) {
+            TransactionUnit.join(method);
+        } else {
+            report(StoreCode.JOIN_WITHOUT_DATA_SOURCE, method.site());
+        }
+    }
+
+    /** Notes that a call has changed the object without joining, so that a rollback will not undo the change. */
+    public void changedAlone() {
+        deciders.onRollback(this);
+    }
+
+    /** Reports a rollback that has left a change behind. */
+    @Override
+    public void run() {
+        report(StoreCode.CHANGE_SURVIVED_ROLLBACK, object);
+    }
+
+    private void report(StoreCode code, Object subject) {
+        object.store()
+                .reportOnce(code, code, subject, "reknit.store." + object.type().store() + ".joinTransactions");
+    }
+}

@@ -1,0 +1,59 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.internal.UndoPoint;
+
+/** A savepoint in the undo log: a {@link LogScope} that belongs to no call. */
+final class ScopeSavepoint implements UndoPoint {
+    private final UndoLog log;
+    private final int depth;
+
+    /** Changes when a call begins, and when an object is saved or passed to code without barriers. */
+    private record Progress(long scopes, int entries, int touches) {}
+
+    private ScopeSavepoint(UndoLog log) {
+        this.log = log;
+        this.depth = log.depth();
+    }
+
+    static UndoPoint set(UndoLog log) {
+        ScopeSavepoint point = new ScopeSavepoint(log);
+        LogScope.openSavepoint(log, point);
+        return point;
+    }
+
+    static Object progress(UndoLog log) {
+        return new Progress(
+                log.epochs().peek(), log.mark(), log.scope(log.depth() - 1).touchCount());
+    }
+
+    /** Returns whether all open scopes from a depth on are savepoints. */
+    static boolean areAllFrom(UndoLog log, int depth) {
+        for (int i = log.depth() - 1; i >= depth; i--) {
+            if (log.scope(i).savepoint() == null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return depth < log.depth() && log.scope(depth).savepoint() == this;
+    }
+
+    private boolean canEnd() {
+        return UndoLog.current() == log && isOpen() && areAllFrom(log, depth);
+    }
+
+    @Override
+    public boolean rollBack() {
+        return canEnd() && log.scope(depth).rollBack();
+    }
+
+    @Override
+    public void release() {
+        if (canEnd()) {
+            log.scope(depth).succeeded();
+        }
+    }
+}
