@@ -9,16 +9,13 @@ import dev.reknit.cli.location.StorePlace;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreSettings;
-import dev.reknit.runtime.store.InlineStore;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.SharedStore.Member;
-import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import dev.reknit.runtime.store.internal.History;
-import dev.reknit.runtime.store.internal.MemoryFolder;
 import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
@@ -161,11 +158,7 @@ public record Copier(
             Inventory expected = new Inventory();
             from.forEachObject(each -> {
                 expected.add(each);
-                MemoryFolder files = new MemoryFolder(each.identity().toString());
-                try (Store store = new InlineStore(files, settings)) {
-                    store.awaitDurable(each.appendTo(store));
-                }
-                transaction.add(each.identity().member(), files, each.mayHaveMessages());
+                transaction.add(each.identity().member(), new PreparedObject(each, settings), each.mayHaveMessages());
             });
             from.copyRunsTo(new Both(expected, copy.runs(settings.keys()), () -> pauses(expected)));
             Inventory found = verify(expected, copy);

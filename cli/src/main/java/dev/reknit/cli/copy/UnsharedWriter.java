@@ -1,8 +1,10 @@
 package dev.reknit.cli.copy;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.history.WholeObject;
-import dev.reknit.runtime.durable.history.WholeObjects;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.OtherStores;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -38,7 +40,12 @@ final class UnsharedWriter implements AutoCloseable {
 
     private void compact() {
         store.awaitDurable(last);
-        WholeObjects.compact(store, environment);
+        DurableStore opened = DurableStore.open(NAME, store, environment, OtherStores.NONE, Compactor::new);
+        try {
+            Compactor.of(opened).compactOnce();
+        } finally {
+            opened.close();
+        }
     }
 
     /** Runs a task that writes the runs, after the last object. */

@@ -44,7 +44,7 @@ class SharedExamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"keyed-objects.md", "atomic.md"})
+    @ValueSource(strings = {"keyed-objects.md", "atomic.md", "transactions.md"})
     void program_printsWhatThePageShows(String page) throws Exception {
         Matcher program = program(page);
         for (String settings : List.of("", shared())) {
@@ -80,6 +80,7 @@ class SharedExamplesTest {
                 reknit.store.default.type = jdbc
                 reknit.store.default.url = %s
                 reknit.store.default.shared = on
+                reknit.store.default.joinTransactions = on
                 """.formatted(database.newSchemaUrl());
     }
 

@@ -1,12 +1,8 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
-import dev.reknit.runtime.durable.lifecycle.OtherStores;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.UnitIndex;
 import dev.reknit.runtime.journal.UnitRecord;
@@ -98,15 +94,5 @@ public final class WholeObjects {
 
     private static StoreException refused(String why) {
         return new StoreException("Nothing was copied. " + why, null);
-    }
-
-    /** Merges the journal of a store that no application has open into a pack. */
-    public static void compact(Store store, Environment environment) {
-        DurableStore opened = DurableStore.open("copy", store, environment, OtherStores.NONE, Compactor::new);
-        try {
-            Compactor.of(opened).compactOnce();
-        } finally {
-            opened.close();
-        }
     }
 }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.store.internal;
 
-import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
@@ -9,14 +9,12 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one object of a shared store, while a tool reads or prepares them in memory. Thread-safe. */
-public final class MemoryFolder implements dev.reknit.runtime.store.RemoteFolder {
+public class MemoryFolder implements Folder {
     private final String place;
     private final NavigableMap<String, MemoryFile> files = new ConcurrentSkipListMap<>();
 
@@ -63,22 +61,6 @@ public final class MemoryFolder implements dev.reknit.runtime.store.RemoteFolder
 
     @Override
     public void sync() {}
-
-    @Override
-    public @Nullable String outage() {
-        return null;
-    }
-
-    @Override
-    public void onFailure(Consumer<IOException> listener) {}
-
-    @Override
-    public void failOnOutage() {}
-
-    @Override
-    public LeaseStore openLocks(Map<String, String> settings) {
-        throw new UnsupportedOperationException("A folder in memory has no locks");
-    }
 
     @Override
     public void close() {}
