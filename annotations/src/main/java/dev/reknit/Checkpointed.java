@@ -75,6 +75,18 @@ public @interface Checkpointed {
     boolean arguments() default false;
 
     /**
+     * On a method of a durable class: declares that the method changes no state. In a shared store it then locks no
+     * row, unless it runs in a transaction that has called an {@link Atomic} method. In any store, a call that does
+     * change state is rolled back, and throws {@link IllegalStateException}. Transient fields may change.
+     *
+     * <pre>{@code
+     * @Checkpointed(readOnly = true)
+     * int quantity(String article) { return lines.getOrDefault(article, 0); }
+     * }</pre>
+     */
+    boolean readOnly() default false;
+
+    /**
      * On a class: the name of its objects in the store, which lets you rename or move the class. Default: the class's
      * binary name.
      */

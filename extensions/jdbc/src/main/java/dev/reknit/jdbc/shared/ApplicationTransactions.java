@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.shared;
 
+import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.OuterTransaction;
@@ -29,6 +30,14 @@ public interface ApplicationTransactions {
          * Prefixes the store's tables in a statement with their schema, because the transaction may use another schema.
          */
         String qualify(String sql);
+
+        /** Returns a query of the transaction to send with the next locking statement, if it has one. */
+        @Nullable
+        Rider withLock();
+
+        /** Returns a query of the transaction to send with the store's writes, if it has one. */
+        @Nullable
+        Rider withWrites();
 
         /** Counts the transaction as a writer. */
         void willWrite() throws SQLException;

@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.shared;
 
 import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.folder.FileRow;
 import dev.reknit.jdbc.folder.Pieces;
 import dev.reknit.jdbc.sql.Updates;
 import java.io.IOException;
@@ -17,12 +18,52 @@ interface FolderRows {
     interface Write {
         /** @param number higher than that of all earlier writes to the folder */
         void addTo(Updates updates, long folder, long number) throws SQLException;
+
+        /** Makes the same change in memory. Returns false if that is not supported. */
+        default boolean applyTo(ObjectFiles files, long number) {
+            return false;
+        }
     }
 
     record Piece(long file, long position, ByteBuffer data) implements Write {
         @Override
         public void addTo(Updates updates, long folder, long number) throws SQLException {
             new Pieces(folder).insert(updates, file, position, number, data.array());
+        }
+
+        @Override
+        public boolean applyTo(ObjectFiles files, long number) {
+            files.add(file, position, number, data.array());
+            return true;
+        }
+    }
+
+    record SavedFile(FileRow row, boolean isNew) implements Write {
+        @Override
+        public void addTo(Updates updates, long folder, long number) throws SQLException {
+            String sql = isNew
+                    ? "insert into reknit_file (name, size, folder, file) values (?, ?, ?, ?)"
+                    : "update reknit_file set name = ?, size = ? where folder = ? and file = ?";
+            updates.add(sql, row.name(), row.size(), folder, row.number());
+        }
+
+        @Override
+        public boolean applyTo(ObjectFiles files, long number) {
+            files.save(row);
+            return true;
+        }
+    }
+
+    record DeletedFile(long file) implements Write {
+        @Override
+        public void addTo(Updates updates, long folder, long number) throws SQLException {
+            new Pieces(folder).deleteFile(updates, file);
+        }
+
+        @Override
+        public boolean applyTo(ObjectFiles files, long number) {
+            files.delete(file);
+            return true;
         }
     }
 

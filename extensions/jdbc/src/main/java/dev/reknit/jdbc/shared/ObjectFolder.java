@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of one object of a shared store, in the same rows as those of a {@link dev.reknit.jdbc.folder.JdbcFolder}.
- * Small files are in memory from the start, and all changes up to a sync commit together. Thread-safe.
+ * The files are in memory from the start unless they are large, and all changes up to a sync commit together. Thread-safe.
  */
 public final class ObjectFolder implements RemoteFolder {
 
@@ -41,15 +41,34 @@ public final class ObjectFolder implements RemoteFolder {
     private int bufferedBytes;
     private long lastFile;
 
-    ObjectFolder(FolderRows rows, LoadedFiles loaded) {
+    ObjectFolder(FolderRows rows, ObjectFiles loaded) {
         this.rows = rows;
-        loaded.forEach((row, contents) -> {
-            BufferedFile file = new BufferedFile(row.number(), row.name(), row.size());
-            file.saved = row;
-            file.prefetched = contents;
-            files.put(file.name, file);
-            lastFile = Math.max(lastFile, file.number);
-        });
+        for (FileRow each : loaded.rows()) {
+            add(each).prefetched = loaded.hasContents() ? loaded.read(each.number(), 0, (int) each.size()) : null;
+        }
+    }
+
+    private BufferedFile add(FileRow row) {
+        BufferedFile file = new BufferedFile(row.number(), row.name(), row.size());
+        file.saved = row;
+        files.put(file.name, file);
+        lastFile = Math.max(lastFile, file.number);
+        return file;
+    }
+
+    /** Takes over a later version, which {@linkplain ObjectFiles#continues continues} the files of this folder. */
+    void continueWith(ObjectFiles later) {
+        lock.lock();
+        try {
+            for (FileRow each : later.rows()) {
+                BufferedFile file = files.get(each.name());
+                file = file == null ? add(each) : file;
+                file.written = file.size;
+                file.prefetched = null;
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     void dropPrefetched() {
@@ -123,7 +142,7 @@ public final class ObjectFolder implements RemoteFolder {
         change(() -> {
             long file = existing(name).number;
             files.remove(name);
-            buffered.add((updates, folder, number) -> new Pieces(folder).deleteFile(updates, file));
+            buffered.add(new FolderRows.DeletedFile(file));
         });
     }
 
@@ -205,10 +224,7 @@ public final class ObjectFolder implements RemoteFolder {
         void saveRow() {
             FileRow row = row();
             if (!row.equals(saved)) {
-                String sql = saved == null
-                        ? "insert into reknit_file (name, size, folder, file) values (?, ?, ?, ?)"
-                        : "update reknit_file set name = ?, size = ? where folder = ? and file = ?";
-                buffered.add((updates, folder, any) -> updates.add(sql, row.name(), row.size(), folder, number));
+                buffered.add(new FolderRows.SavedFile(row, saved == null));
                 saved = row;
             }
         }

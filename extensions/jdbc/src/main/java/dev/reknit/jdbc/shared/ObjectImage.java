@@ -4,13 +4,15 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.folder.Pieces;
-import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.durable.shared.VersionedStore;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.InlineStore;
+import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,18 +36,17 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
     private long writes;
 
     /**
-     * The writes that merge fragmented files. They precede the writes of the transaction that loaded the files, and are
-     * dropped if that transaction writes nothing.
+     * The committed rows, so that a later version needs only its changes. They stay valid if the image is discarded,
+     * and are read again if memory was short.
      */
-    @GuardedBy("this")
-    private List<Write> merges;
+    private volatile Committed committed;
 
     /** The outboxes that have messages: {@code listed} as of the last commit, and {@code waiting} as of now. */
     private Set<String> listed = Set.of();
 
     private Set<String> waiting = Set.of();
 
-    private volatile RowVersion version;
+    private int declarations;
 
     /** The version that a running commit creates. Readers may see it before that commit returns. */
     private volatile @Nullable RowVersion next;
@@ -55,22 +56,44 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
 
     private volatile boolean discarded;
 
+    /** A version with its rows. */
+    static final class Committed {
+        final RowVersion version;
+        private final SoftReference<@Nullable ObjectFiles> files;
+
+        Committed(RowVersion version, @Nullable ObjectFiles files) {
+            this.version = version;
+            this.files = new SoftReference<>(files != null && files.hasContents() ? files : null);
+        }
+
+        /** Returns null if the rows are not in memory. */
+        @Nullable
+        ObjectFiles files() {
+            return version.isBlank() ? ObjectFiles.empty() : files.get();
+        }
+    }
+
     /** The writes of one commit. */
-    record Commit(RowVersion from, RowVersion to, List<Write> writes, Set<String> listed, Set<String> waiting) {}
+    record Commit(RowVersion from, Committed result, List<Write> writes, Set<String> listed, Set<String> waiting) {
+        RowVersion to() {
+            return result.version;
+        }
+
+        long numberOf(int write) {
+            return to().number() - writes.size() + write + 1;
+        }
+    }
 
     ObjectImage(
             JdbcSharedStore shared,
             ObjectName name,
             RowVersion version,
-            LoadedFiles files,
+            ObjectFiles files,
             @Nullable RowTransaction locker) {
         this.shared = shared;
         this.name = name;
-        this.version = version;
+        this.committed = new Committed(version, files);
         this.locker = locker;
-        // Do not merge pieces in MySQL: deleting the old pieces could take gap locks in the application's transaction,
-        // and deadlock with a call on a neighbouring object.
-        this.merges = locker != null && shared.database().dialect() != Dialect.MYSQL ? files.merges() : List.of();
         this.folder = new ObjectFolder(this, files);
         this.store = new InlineStore(folder, shared.settings());
     }
@@ -78,14 +101,38 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
     // ---- versions
 
     RowVersion version() {
-        return version;
+        return committed.version;
+    }
+
+    Committed committed() {
+        return committed;
+    }
+
+    /** As {@link VersionedStore.Version#advance}. */
+    boolean advance(RowVersion later, ObjectFiles files, RecordReader reader) {
+        ObjectFiles before = committed.files();
+        if (discarded || before == null || later.id() != version().id() || hasWrites() || !files.continues(before)) {
+            return false;
+        }
+        committed = new Committed(later, files);
+        folder.continueWith(files);
+        store.catchUp(reader);
+        Reference.reachabilityFence(files);
+        return true;
+    }
+
+    private boolean hasWrites() {
+        store.end();
+        synchronized (this) {
+            return !pending.isEmpty();
+        }
     }
 
     /** Returns whether this image holds the given state, ignoring changes that are not yet part of a commit. */
     boolean has(RowVersion state) {
         // Read this field first, because a commit sets the version before it clears the field.
         RowVersion committing = next;
-        return !discarded && (state.equals(committing) || state.hasSameState(version));
+        return !discarded && (state.equals(committing) || state.hasSameState(version()));
     }
 
     /**
@@ -100,34 +147,41 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
     }
 
     void locked(RowTransaction by, RowVersion row) {
-        version = row; // A blank image learns the id of its row.
+        if (row.isBlank()) {
+            committed = new Committed(row, null); // A blank image learns the id of its row.
+        }
         locker = by;
     }
 
-    synchronized void unlocked() {
+    void unlocked() {
         locker = null;
-        merges = List.of();
     }
 
     /** Takes the pending writes for a commit. The image cannot be used until {@link #committed} is called. */
     Commit beginCommit() {
         store.end();
         synchronized (this) {
-            if (!pending.isEmpty()) {
-                pending.addAll(0, merges);
-            }
-            merges = List.of();
-            RowVersion to = pending.isEmpty() ? version : version.after(pending.size());
-            Commit commit = new Commit(version, to, List.copyOf(pending), listed, waiting);
+            Commit commit = new Commit(
+                    version(), pending.isEmpty() ? committed : after(pending), List.copyOf(pending), listed, waiting);
             pending.clear();
-            next = to;
+            next = commit.to();
             return commit;
         }
     }
 
+    private Committed after(List<Write> all) {
+        long number = version().nextNumber(all.size());
+        ObjectFiles before = committed.files();
+        ObjectFiles files = before == null ? null : before.copy();
+        for (int i = 0; files != null && i < all.size(); i++) {
+            files = all.get(i).applyTo(files, number - all.size() + i + 1) ? files : null;
+        }
+        return new Committed(new RowVersion(version().id(), number, RowVersion.stamp(files, declarations)), files);
+    }
+
     synchronized void committed(Commit commit) {
         listed = commit.waiting;
-        version = commit.to;
+        committed = commit.result;
         next = null;
     }
 
@@ -145,13 +199,16 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
     @Override
     public void recovered(Set<String> outboxes) {
         folder.dropPrefetched();
-        setListed(outboxes);
-        setWaiting(outboxes);
+        synchronized (this) {
+            listed = outboxes;
+            waiting = outboxes;
+        }
     }
 
     @Override
-    public synchronized void setWaiting(Set<String> outboxes) {
+    public synchronized void describe(Set<String> outboxes, int fieldTypes) {
         waiting = outboxes;
+        declarations = fieldTypes;
     }
 
     @Override
@@ -182,8 +239,11 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
 
     @Override
     public byte[] read(long file, long position, int length) throws IOException {
-        RowVersion base = version;
-        byte[] bytes = base.isBlank() ? new byte[length] : readCommitted(base, file, position, length);
+        Committed base = committed;
+        ObjectFiles files = base.files();
+        byte[] bytes = files != null
+                ? files.read(file, position, length)
+                : readCommitted(base.version, file, position, length);
         synchronized (this) {
             for (Write each : pending) {
                 if (each instanceof Piece piece && piece.file() == file) {

@@ -68,7 +68,10 @@ final class OwnedObject implements FolderRows {
     ObjectFolder load() throws IOException {
         return new ObjectFolder(
                 this,
-                isNew() ? new LoadedFiles() : read((connection, again) -> LoadedFiles.of(connection, id, sql -> sql)));
+                isNew()
+                        ? ObjectFiles.empty()
+                        : read((connection, again) ->
+                                FileQuery.all(id).run(connection, sql -> sql).files()));
     }
 
     /** Returns whether this acquisition has created the object, and nothing is written yet. */

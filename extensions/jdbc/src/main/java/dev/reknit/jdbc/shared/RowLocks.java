@@ -9,6 +9,7 @@ import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.PreparedTransactions;
+import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
@@ -17,9 +18,10 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +56,20 @@ final class RowLocks implements AutoCloseable {
      *
      * @param isUnlisted whether the object may have messages that {@link OutboxRows} lacks
      * @param isNew whether this transaction has inserted it
+     * @param changes the query that has run once the row was locked, if any
      */
-    record Locked(RowVersion version, boolean isUnlisted, boolean isNew) {}
+    record Locked(
+            RowVersion version,
+            boolean isUnlisted,
+            boolean isNew,
+            @Nullable FileQuery changes) {}
+
+    /**
+     * A row to lock.
+     *
+     * @param changes a query to run in the same round trip, once the row is locked; only for PostgreSQL
+     */
+    record Wanted(ObjectName name, @Nullable FileQuery changes) {}
 
     /** @param joiner null for a call that is not atomic */
     RowLocks(JdbcSharedStore store, @Nullable Joiner joiner) {
@@ -81,12 +95,25 @@ final class RowLocks implements AutoCloseable {
     }
 
     /**
+     * Locks several rows in the given order, by one statement of PostgreSQL. Returns an empty list if one of them is
+     * missing, or is owned by a process. No row is locked then, so the caller can lock them in the same order.
+     */
+    List<Locked> lockAll(List<Wanted> rows, long limitMillis) throws IOException {
+        List<Locked> locked = attempt(new Wait(rows, limitMillis));
+        if (locked.size() == rows.size()) {
+            count += rows.size();
+            return locked;
+        }
+        return List.of();
+    }
+
+    /**
      * Locks a row.
      *
      * @param mayBeAbsent whether the row has to be created first
      */
-    Locked lock(Subject subject, boolean mayBeAbsent, long limitMillis) throws IOException {
-        Wait wait = new Wait(store.nameOf(subject), limitMillis);
+    Locked lock(Subject subject, Wanted row, boolean mayBeAbsent, long limitMillis) throws IOException {
+        Wait wait = new Wait(List.of(row), limitMillis);
         // On PostgreSQL, insert a missing row in this transaction. The uncommitted row locks the key, so a call that
         // only reads a new object writes nothing durable.
         wait.inserts = mayBeAbsent && joiner == null && database.dialect() == Dialect.POSTGRESQL;
@@ -98,17 +125,17 @@ final class RowLocks implements AutoCloseable {
             store.share(subject);
         }
         while (true) {
-            Locked locked = attempt(wait);
-            if (locked != null) {
+            List<Locked> locked = attempt(wait);
+            if (!locked.isEmpty()) {
                 count++;
-                return locked;
+                return locked.get(0);
             }
             if (wait.inserts) {
                 wait.inserts = false;
                 continue;
             }
             if (joined != null && shared && ++wait.misses > 1) {
-                leaveSnapshot(wait.name);
+                leaveSnapshot(row.name);
             } else if (count == 0) {
                 own.rollBack(); // Roll back, because the owner may need the row.
             }
@@ -129,8 +156,8 @@ final class RowLocks implements AutoCloseable {
         joined = null;
     }
 
-    /** Tries to lock the row. Returns null if the row is missing, or is owned by a process. */
-    private @Nullable Locked attempt(Wait wait) throws IOException {
+    /** Tries to lock the rows. The result lacks any row that is missing, or is owned by a process. */
+    private List<Locked> attempt(Wait wait) throws IOException {
         while (true) {
             try {
                 if (!hasChosen) {
@@ -138,14 +165,14 @@ final class RowLocks implements AutoCloseable {
                     hasChosen = true;
                 }
                 Joined outer = joined;
-                return (outer != null ? inOuter(outer, wait) : inOwn(wait)).orElse(null);
+                return outer != null ? inOuter(outer, wait) : inOwn(wait);
             } catch (SQLException failure) {
                 wait.failed(failure, hasChosen && joined == null && count == 0);
             }
         }
     }
 
-    private Optional<Locked> inOuter(Joined outer, Wait wait) throws SQLException {
+    private List<Locked> inOuter(Joined outer, Wait wait) throws SQLException {
         long millis = wait.leftMillis();
         long idleMillis = Math.max(store.leaseMillis(), database.timeoutMillis());
         return outer.run(connection -> {
@@ -153,7 +180,12 @@ final class RowLocks implements AutoCloseable {
             connection.setNetworkTimeout(Runnable::run, (int)
                     Math.min(Integer.MAX_VALUE, millis + ATTEMPT_MILLIS + database.attemptMillis()));
             try {
-                return select(connection, outer.qualify(sql(idleMillis, false, millis)), wait, millis);
+                return select(
+                        connection,
+                        outer.qualify(sql(wait.rows, idleMillis, false, millis)),
+                        wait,
+                        millis,
+                        outer.withLock());
             } finally {
                 if (!connection.isClosed()) {
                     connection.setNetworkTimeout(Runnable::run, networkTimeout);
@@ -162,9 +194,9 @@ final class RowLocks implements AutoCloseable {
         });
     }
 
-    private Optional<Locked> inOwn(Wait wait) throws SQLException {
+    private List<Locked> inOwn(Wait wait) throws SQLException {
         if (!own.awaitPermit(TimeUnit.MILLISECONDS.toNanos(wait.leftMillis()))) {
-            throw new LockTimeoutException("A call on " + wait.name.text() + " has waited " + wait.limitMillis
+            throw new LockTimeoutException("A call on " + wait.names() + " has waited " + wait.limitMillis
                     + " ms for a connection, because running calls hold all that the store may use."
                     + " Shorten those calls, or give the store a larger pool");
         }
@@ -172,15 +204,61 @@ final class RowLocks implements AutoCloseable {
         lost |= begins && count > 0;
         long millis = count == 0 ? Math.min(ATTEMPT_MILLIS, wait.leftMillis()) : wait.leftMillis();
         String sql = (begins && database.dialect() == Dialect.POSTGRESQL ? OpenTransaction.READ_COMMITTED + "; " : "")
-                + (wait.inserts ? insert() : sql(store.leaseMillis(), true, millis));
-        return own.run(begins, millis + ATTEMPT_MILLIS, (connection, again) -> select(connection, sql, wait, millis));
+                + (wait.inserts ? insert() : sql(wait.rows, store.leaseMillis(), true, millis));
+        return own.run(
+                begins, millis + ATTEMPT_MILLIS, (connection, again) -> select(connection, sql, wait, millis, null));
     }
 
-    private String sql(long idleMillis, boolean isKeptAlive, long waitMillis) {
-        return "select id, version, since, outbox from reknit_object where name = ? and owner = '"
-                + ObjectRows.EVERYBODY
-                + "' and " + database.dialect().lockingFor(idleMillis, isKeptAlive) + " is not null for update"
-                + (database.dialect() == Dialect.H2 ? " wait " + Math.min(waitMillis, Integer.MAX_VALUE) / 1e3 : "");
+    /**
+     * Returns the locking statement, followed by the queries for changes. Those are separate statements, because the
+     * snapshot of the locking statement lacks the commits that it has waited for.
+     */
+    private String sql(List<Wanted> rows, long idleMillis, boolean isKeptAlive, long waitMillis) {
+        int size = rows.size();
+        String shared = " from reknit_object where name in (?" + ", ?".repeat(size - 1) + ") and owner = '"
+                + ObjectRows.EVERYBODY + "'";
+        StringBuilder sql = new StringBuilder("select id, version, since, outbox")
+                .append(shared)
+                .append(" and ")
+                .append(database.dialect().lockingFor(idleMillis, isKeptAlive))
+                .append(" is not null");
+        if (size > 1) {
+            sql.append(" and (select count(*)").append(shared).append(") = ").append(size);
+            sql.append(" order by array_position(array[?")
+                    .append(", ?".repeat(size - 1))
+                    .append("], name)");
+        }
+        sql.append(" for update");
+        if (database.dialect() == Dialect.H2) {
+            sql.append(" wait ").append(Math.min(waitMillis, Integer.MAX_VALUE) / 1e3);
+        }
+        for (Wanted each : rows) {
+            if (each.changes != null) {
+                sql.append("; ").append(each.changes.sql());
+            }
+        }
+        return sql.toString();
+    }
+
+    private static Object[] parameters(Wait wait, @Nullable Rider rider) {
+        List<byte[]> names = wait.rows.stream().map(each -> each.name.bytes()).toList();
+        if (wait.inserts) {
+            return new Object[] {wait.rows.get(0).name.ofLease(), names.get(0), names.get(0)};
+        }
+        List<Object> all = new ArrayList<>(names);
+        if (names.size() > 1) {
+            all.addAll(names);
+            all.addAll(names);
+        }
+        for (Wanted each : wait.rows) {
+            if (each.changes != null) {
+                all.addAll(each.changes.parameters());
+            }
+        }
+        if (rider != null) {
+            all.addAll(rider.parameters());
+        }
+        return all.toArray();
     }
 
     private String insert() {
@@ -191,23 +269,43 @@ final class RowLocks implements AutoCloseable {
                 + ObjectRows.EVERYBODY + "', false, false from lease returning id, version, since, outbox";
     }
 
-    private Optional<Locked> select(Connection connection, String sql, Wait wait, long waitMillis) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(sql)) {
+    private List<Locked> select(Connection connection, String sql, Wait wait, long waitMillis, @Nullable Rider rider)
+            throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement(rider == null ? sql : sql + "; " + rider.sql())) {
             if (database.dialect() != Dialect.H2) {
                 select.setQueryTimeout((int) Math.min(Integer.MAX_VALUE / 1_000, (waitMillis + 999) / 1_000));
             }
-            byte[] name = wait.name.bytes();
-            Sql.bind(select, wait.inserts ? new Object[] {wait.name.ofLease(), name, name} : new Object[] {name});
+            Sql.bind(select, parameters(wait, rider));
             if (!select.execute()) {
                 select.getMoreResults();
             }
+
+            List<Locked> locked = new ArrayList<>(wait.rows.size());
             try (ResultSet row = select.getResultSet()) {
-                return row.next()
-                        ? Optional.of(new Locked(
-                                new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3)),
-                                row.getBoolean(4),
-                                wait.inserts))
-                        : Optional.empty();
+                while (row.next()) {
+                    RowVersion version = new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3));
+                    FileQuery changes = wait.inserts ? null : wait.rows.get(locked.size()).changes;
+                    locked.add(new Locked(version, row.getBoolean(4), wait.inserts, changes));
+                }
+            }
+            for (Wanted each : wait.rows) {
+                if (each.changes != null && !wait.inserts) {
+                    select.getMoreResults();
+                    read(select, each.changes);
+                }
+            }
+            if (rider != null) {
+                rider.read(select);
+            }
+            return locked;
+        }
+    }
+
+    private static void read(PreparedStatement select, FileQuery changes) throws SQLException {
+        changes.clear();
+        try (ResultSet row = select.getResultSet()) {
+            while (row.next()) {
+                boolean unused = changes.add(row);
             }
         }
     }
@@ -217,9 +315,9 @@ final class RowLocks implements AutoCloseable {
         own.close();
     }
 
-    /** One wait for a row. Time that passes in an outage counts against the store's timeout, not the call's. */
+    /** One wait for rows. Time that passes in an outage counts against the store's timeout, not the call's. */
     private final class Wait {
-        private final ObjectName name;
+        private final List<Wanted> rows;
         private final long limitMillis;
         private long waitedMillis;
         private long beganNanos = System.nanoTime();
@@ -227,9 +325,13 @@ final class RowLocks implements AutoCloseable {
         private int misses;
         private int outages;
 
-        Wait(ObjectName name, long limitMillis) {
-            this.name = name;
+        Wait(List<Wanted> rows, long limitMillis) {
+            this.rows = rows;
             this.limitMillis = Math.min(limitMillis, TimeUnit.DAYS.toMillis(20));
+        }
+
+        String names() {
+            return rows.stream().map(each -> each.name.text()).collect(Collectors.joining(" and "));
         }
 
         long leftMillis() {
@@ -240,7 +342,7 @@ final class RowLocks implements AutoCloseable {
         void failed(SQLException failure, boolean canRetry) throws IOException {
             if (SqlAdvice.isDeadlock(failure, database.dialect())) {
                 throw new CheckpointDeadlockException(
-                        "A call waits for " + name.text() + ", whose holder waits for an object"
+                        "A call waits for " + names() + ", whose holder waits for an object"
                                 + " or row of this call. This is a deadlock, so the call is rejected. Pass both objects to an"
                                 + " @Atomic method, which locks them in one order, or put @Retry on the outer call");
             }
@@ -269,10 +371,10 @@ final class RowLocks implements AutoCloseable {
         private LockTimeoutException timedOut() {
             List<String> prepared = prepared();
             if (!prepared.isEmpty()) {
-                return new LockTimeoutException("A call has waited " + waitedMillis + " ms for " + name.text() + " in "
+                return new LockTimeoutException("A call has waited " + waitedMillis + " ms for " + names() + " in "
                         + database + ". Possibly " + PreparedTransactions.advice(prepared));
             }
-            return new LockTimeoutException("A call has waited " + waitedMillis + " ms for " + name.text()
+            return new LockTimeoutException("A call has waited " + waitedMillis + " ms for " + names()
                     + ", which another call has locked in " + database + ". The call is rejected. Retry it, or raise"
                     + " @Atomic(lockTimeout) for an atomic method and reknit.store.<name>.timeout for others");
         }

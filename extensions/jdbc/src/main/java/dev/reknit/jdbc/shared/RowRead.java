@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.shared;
 
+import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
@@ -7,17 +8,24 @@ import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.store.RecordReader;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the version of an object without a lock. One statement compares it with the image of this process, and returns
- * the files if they differ. Not thread-safe.
+ * Reads the version of an object without a lock. The same statement returns the rows that the image of this process
+ * lacks. Not thread-safe.
  */
 final class RowRead implements Version {
+    private static final int VERSION = 0;
+    private static final int STANDBY = -1;
+
     private final JdbcSharedStore store;
     private final Subject subject;
     private final ObjectName name;
@@ -26,16 +34,23 @@ final class RowRead implements Version {
     /** The version of the known image before the statement; matches no row if there is none. */
     private final RowVersion earlier;
 
+    /** The files of that version; null if they are not in memory. */
+    private final @Nullable ObjectFiles base;
+
     private RowVersion found = RowVersion.ABSENT;
-    private LoadedFiles files = new LoadedFiles();
     private @Nullable String owner;
 
+    /** The files of the found version; null if the known image has that version, but not its files. */
+    private @Nullable ObjectFiles files;
+
     RowRead(JdbcSharedStore store, Subject subject, @Nullable ObjectImage known) {
+        ObjectImage.Committed committed = known == null ? null : known.committed();
         this.store = store;
         this.subject = subject;
         this.name = store.nameOf(subject);
         this.known = known;
-        this.earlier = known == null || known.isDiscarded() ? RowVersion.ABSENT : known.version();
+        this.earlier = committed == null ? RowVersion.ABSENT : committed.version;
+        this.base = committed == null ? null : committed.files();
     }
 
     RowRead run(@Nullable RowTransaction running) throws IOException {
@@ -43,14 +58,18 @@ final class RowRead implements Version {
             store.database().require(Table.OUTBOX);
         }
         boolean mayBeRenamed = true;
+        FileQuery query = firstQuery();
         while (true) {
-            boolean exists = running != null
-                    ? running.query(this::select)
-                    : store.database().query(this::select);
+            boolean exists = select(query, running);
+            FileQuery larger = query == null ? null : query.larger();
             if (exists && !ObjectRows.EVERYBODY.equals(owner)) {
                 store.share(subject);
             } else if (!exists && mayBeRenamed && store.adoptFormerName(subject)) {
                 mayBeRenamed = false;
+            } else if (larger != null) {
+                query = larger;
+            } else if (!takeFiles(query)) {
+                query = FileQuery.all(name.ofLease());
             } else {
                 if (known != null) {
                     known.checkNotLost(earlier, found);
@@ -60,30 +79,61 @@ final class RowRead implements Version {
         }
     }
 
+    /** Returns null if the version alone is likely to suffice. */
+    private @Nullable FileQuery firstQuery() {
+        if (known == null || earlier.isBlank() || (base == null && known.isDiscarded())) {
+            return FileQuery.all(name.ofLease());
+        }
+        return base == null ? null : FileQuery.after(earlier, base);
+    }
+
+    /** Returns false if the files have to be read whole. */
+    private boolean takeFiles(@Nullable FileQuery query) {
+        if (found.isBlank()) {
+            files = ObjectFiles.empty();
+        } else if (found.equals(earlier) && (base != null || query == null)) {
+            files = base;
+            return true;
+        } else {
+            files = query == null ? null : query.files(found);
+        }
+        return files != null;
+    }
+
+    private boolean select(@Nullable FileQuery query, @Nullable RowTransaction running) throws IOException {
+        Database.Work<Boolean> work = (connection, again) -> select(connection, query);
+        Database database = store.database();
+        if (query != null && query.extraMillis() > 0) {
+            return database.once(database.attemptMillis() + query.extraMillis()).execute(work);
+        }
+        return running != null ? running.query(work) : database.query(work);
+    }
+
     /** Runs the query. It starts at {@code reknit_lease}, which also lists the objects that are not migrated. */
-    private boolean select(Connection connection, boolean again) throws SQLException {
-        found = RowVersion.ABSENT;
-        files = new LoadedFiles();
-        owner = null;
-        String standby = store.database().dialect() == Dialect.POSTGRESQL ? "pg_is_in_recovery()" : "false";
-        String sql = "select " + LoadedFiles.COLUMNS + ", n.id, o.version, o.since, o.owner, " + standby
-                + " from (select 1 as x) one left join reknit_lease n on n.name = ?"
-                + " left join reknit_object o on o.id = n.id"
-                + " left join reknit_file f on f.folder = o.id and not (o.id = ? and o.version = ? and o.since = ?)"
-                + LoadedFiles.JOIN_PIECES;
-        Sql.list(connection, sql, this::add, name.ofLease(), earlier.id(), earlier.number(), earlier.stamp());
+    private boolean select(Connection connection, @Nullable FileQuery query) throws SQLException {
+        String kind = store.database().dialect() == Dialect.POSTGRESQL
+                ? "case when pg_is_in_recovery() then " + STANDBY + " else " + VERSION + " end"
+                : "" + VERSION;
+        String sql = "select " + kind + ", n.id, o.owner, o.version, o.since, null from (select 1 as x) one"
+                + " left join reknit_lease n on n.name = ? left join reknit_object o on o.id = n.id";
+        List<Object> parameters = new ArrayList<>();
+        if (query != null) {
+            query.clear();
+            sql = query.sql() + " union all " + sql;
+            parameters.addAll(query.parameters());
+        }
+        parameters.add(name.ofLease());
+        Sql.list(connection, sql, row -> (query != null && query.add(row)) || addVersion(row), parameters.toArray());
         return found.id() != 0;
     }
 
-    private LoadedFiles add(ResultSet row) throws SQLException {
-        if (row.isFirst()) {
-            if (row.getBoolean(11)) {
-                throw new SQLException("the server is a standby", "25006");
-            }
-            found = new RowVersion(row.getLong(7), row.getLong(8), row.getLong(9));
-            owner = row.getString(10);
+    private boolean addVersion(ResultSet row) throws SQLException {
+        if (row.getInt(1) == STANDBY) {
+            throw new SQLException("the server is a standby", "25006");
         }
-        return files.add(row);
+        found = new RowVersion(row.getLong(2), row.getLong(4), row.getLong(5));
+        owner = row.getString(3);
+        return true;
     }
 
     @Override
@@ -97,11 +147,21 @@ final class RowRead implements Version {
 
     @Override
     public boolean isReadable() {
-        return found.isBlank() || (!found.equals(earlier) && files.isComplete());
+        return files != null && files.hasContents();
     }
 
     @Override
     public Image open() {
-        return new ObjectImage(store, name, found, files, null);
+        return new ObjectImage(store, name, found, Objects.requireNonNull(files), null);
+    }
+
+    @Override
+    public boolean advance(Image image, RecordReader reader) {
+        return files != null && ((ObjectImage) image).advance(found, files, reader);
+    }
+
+    @Override
+    public boolean hasDeclarations(int declarations) {
+        return found.hasDeclarations(declarations);
     }
 }

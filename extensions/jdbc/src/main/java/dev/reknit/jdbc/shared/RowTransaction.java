@@ -15,12 +15,14 @@ import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -56,6 +58,9 @@ final class RowTransaction implements VersionedStore.Transaction {
 
     /** The locked rows that have no state, including those of objects that turn out to have ended. */
     private final List<RowLocks.Locked> blank = new ArrayList<>(0);
+
+    /** The rows that were locked together, and that {@link #lock} has not returned yet. */
+    private final List<LockedVersion> reserved = new ArrayList<>(0);
 
     private boolean hasSent;
 
@@ -104,27 +109,82 @@ final class RowTransaction implements VersionedStore.Transaction {
     // ---- locking
 
     @Override
+    public boolean reserve(List<Subject> objects, List<Image> known, long limitNanos) {
+        List<Request> requests = new ArrayList<>(objects.size());
+        for (int i = 0; i < objects.size(); i++) {
+            requests.add(new Request(objects.get(i), (ObjectImage) known.get(i)));
+        }
+        if (database.dialect() != Dialect.POSTGRESQL || requests.stream().anyMatch(each -> each.earlier.isBlank())) {
+            return false;
+        }
+        List<RowLocks.Wanted> wanted = requests.stream().map(Request::wanted).toList();
+        List<RowLocks.Locked> rows = store.call(
+                () -> "lock " + wanted.get(0).name().text(),
+                () -> locks.lockAll(wanted, TimeUnit.NANOSECONDS.toMillis(limitNanos)));
+        for (int i = 0; i < rows.size(); i++) {
+            reserved.add(requests.get(i).locked(rows.get(i)));
+        }
+        return !rows.isEmpty();
+    }
+
+    @Override
     public Version lock(Subject object, @Nullable Image known, long limitNanos) {
-        ObjectImage image = (ObjectImage) known;
-        RowVersion earlier = image == null ? RowVersion.ABSENT : image.version();
+        for (int i = 0; i < reserved.size(); i++) {
+            if (reserved.get(i).request.subject == object) {
+                return reserved.remove(i);
+            }
+        }
+        reserved.clear(); // The call that reserved them has failed, and a savepoint may have released them since.
+        Request request = new Request(object, (ObjectImage) known);
         long limitMillis = TimeUnit.NANOSECONDS.toMillis(limitNanos);
-        RowLocks.Locked row = store.call(
-                () -> "lock " + store.nameOf(object).text(), () -> locks.lock(object, earlier.isBlank(), limitMillis));
-        if (image != null) {
-            image.checkNotLost(earlier, row.version());
+        return request.locked(store.call(
+                () -> "lock " + request.name.text(),
+                () -> locks.lock(object, request.wanted(), request.earlier.isBlank(), limitMillis)));
+    }
+
+    /** An object to lock, with the version that this process had before. */
+    private final class Request {
+        final Subject subject;
+        final ObjectName name;
+        final RowVersion earlier;
+
+        /** The files of that version; null if they are not in memory, or there are none. */
+        final @Nullable ObjectFiles base;
+
+        private final @Nullable ObjectImage image;
+
+        Request(Subject subject, @Nullable ObjectImage image) {
+            ObjectImage.Committed committed = image == null ? null : image.committed();
+            this.subject = subject;
+            this.name = store.nameOf(subject);
+            this.image = image;
+            this.earlier = committed == null ? RowVersion.ABSENT : committed.version;
+            this.base = committed == null || earlier.isBlank() ? null : committed.files();
         }
-        if (row.version().isBlank()) {
-            blank.add(row);
+
+        RowLocks.Wanted wanted() {
+            boolean isPipelined = database.dialect() == Dialect.POSTGRESQL;
+            return new RowLocks.Wanted(name, isPipelined && base != null ? FileQuery.after(earlier, base) : null);
         }
-        return new LockedVersion(object, row);
+
+        LockedVersion locked(RowLocks.Locked row) {
+            if (image != null) {
+                image.checkNotLost(earlier, row.version());
+            }
+            if (row.version().isBlank()) {
+                blank.add(row);
+            }
+            return new LockedVersion(this, row);
+        }
     }
 
     private final class LockedVersion implements Version {
-        private final Subject subject;
+        private final Request request;
         private final RowLocks.Locked row;
+        private @Nullable ObjectFiles files;
 
-        LockedVersion(Subject subject, RowLocks.Locked row) {
-            this.subject = subject;
+        LockedVersion(Request request, RowLocks.Locked row) {
+            this.request = request;
             this.row = row;
         }
 
@@ -133,36 +193,72 @@ final class RowTransaction implements VersionedStore.Transaction {
             return ((ObjectImage) image).has(row.version());
         }
 
+        /** Loads the files, so that a failure is not mistaken for a record that cannot be applied. */
         @Override
         public boolean isReadable() {
+            ObjectFiles unused = files();
             return true;
         }
 
         @Override
         public Image open() {
-            ObjectName name = store.nameOf(subject);
-            LoadedFiles files = store.call(() -> "load " + name.text(), () -> load(row.version()));
-            return new ObjectImage(store, name, row.version(), files, RowTransaction.this);
+            return new ObjectImage(store, request.name, row.version(), files(), RowTransaction.this);
+        }
+
+        @Override
+        public boolean advance(Image image, RecordReader reader) {
+            return ((ObjectImage) image).advance(row.version(), files(), reader);
+        }
+
+        @Override
+        public boolean hasDeclarations(int declarations) {
+            return row.version().hasDeclarations(declarations);
+        }
+
+        private ObjectFiles files() {
+            if (files == null) {
+                files = store.call(() -> "load " + request.name.text(), this::load);
+            }
+            return files;
+        }
+
+        private ObjectFiles load() throws IOException {
+            RowVersion version = row.version();
+            if (version.isBlank()) {
+                return ObjectFiles.empty();
+            }
+            ObjectFiles base = version.id() == request.earlier.id() ? request.base : null;
+            ObjectFiles found = version.equals(request.earlier) ? base : null;
+            if (found == null && base != null) {
+                FileQuery changes = row.changes();
+                found = complete(changes != null ? changes : run(FileQuery.after(request.earlier, base)))
+                        .files(version);
+            }
+            return found != null
+                    ? found
+                    : complete(run(FileQuery.all(version.id()))).files();
+        }
+
+        private FileQuery complete(FileQuery first) throws IOException {
+            FileQuery larger = first.larger();
+            return larger == null ? first : run(larger);
         }
     }
 
     /**
-     * Loads the files of a locked row. In MySQL, the application's transaction is not used, because it would read from
+     * Queries the files of a locked row. In MySQL, the application's transaction is not used, because it would read from
      * its snapshot, which may be older than the locked row.
      */
-    private LoadedFiles load(RowVersion version) throws IOException {
+    private FileQuery run(FileQuery query) throws IOException {
         Joined outer = locks.joined();
-        if (version.isBlank()) {
-            return new LoadedFiles();
-        }
+        Database.Work<FileQuery> work = (connection, again) -> query.run(connection, sql -> sql);
         try {
             if (outer == null) {
-                return locks.own()
-                        .run(false, 0, (connection, again) -> LoadedFiles.of(connection, version.id(), sql -> sql));
+                return locks.own().run(false, query.extraMillis(), work);
             }
             return database.dialect() == Dialect.MYSQL
-                    ? database.execute((connection, again) -> LoadedFiles.of(connection, version.id(), sql -> sql))
-                    : outer.run(connection -> LoadedFiles.of(connection, version.id(), outer::qualify));
+                    ? database.execute(work)
+                    : outer.run(connection -> query.run(connection, outer::qualify));
         } catch (SQLException e) {
             throw new IOException(SqlAdvice.on(e), e);
         }
@@ -179,8 +275,8 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
         entries.add(new Entry(
                 own,
-                version.row.isUnlisted() && version.subject.hasOutbox(),
-                version.row.isNew() ? store.nameOf(version.subject) : null));
+                version.row.isUnlisted() && version.request.subject.hasOutbox(),
+                version.row.isNew() ? version.request.name : null));
     }
 
     /** Reads committed rows, on the store's own connection of this transaction if there is one. */
@@ -263,7 +359,8 @@ final class RowTransaction implements VersionedStore.Transaction {
         Joined outer = Objects.requireNonNull(locks.joined());
         entries.forEach(each -> each.commit = each.image.beginCommit());
         try {
-            int[] counts = outer.run(connection -> statements().run(connection, database.dialect(), outer::qualify));
+            int[] counts = outer.run(connection ->
+                    statements().with(outer.withWrites()).run(connection, database.dialect(), outer::qualify));
             for (int i = 0; i < entries.stream().filter(this::updatesRow).count(); i++) {
                 if (counts[i] != 1) {
                     throw notCommitted(LOST_LOCKS, null);
@@ -272,6 +369,34 @@ final class RowTransaction implements VersionedStore.Transaction {
         } catch (SQLException e) {
             throw notCommitted(SqlAdvice.on(e), e);
         }
+    }
+
+    @Override
+    public boolean hasCommitted() {
+        Outcome outcome;
+        try {
+            outcome = database.transact((connection, again) -> findOutcome(connection));
+        } catch (IOException unavailable) {
+            throw new StoreException(
+                    "Cannot read " + this + " in " + database + ": " + unavailable.getMessage() + ".", unavailable);
+        }
+        if (outcome == Outcome.UNKNOWN) {
+            throw new StoreException("Later calls have replaced the journal of " + this + ".", null);
+        }
+        return outcome == Outcome.COMMITTED;
+    }
+
+    /** All writes are in one transaction, so any object that has some can tell. */
+    private Outcome findOutcome(Connection connection) throws SQLException {
+        for (Entry each : entries) {
+            if (each.hasWrites()) {
+                Outcome outcome = outcome(connection, each.commit(), lockAgain(connection, each));
+                if (outcome != Outcome.UNKNOWN) {
+                    return outcome;
+                }
+            }
+        }
+        return Outcome.UNKNOWN;
     }
 
     @Override
@@ -359,23 +484,22 @@ final class RowTransaction implements VersionedStore.Transaction {
      * transaction has ended, so its outcome cannot change afterwards.
      */
     private Outcome repeat(Connection connection, boolean mayHaveCommitted) throws SQLException {
-        String sql = SELECT_VERSION + " and " + database.dialect().locking() + " is not null for update";
         boolean isUnchanged = true;
         boolean isUncommitted = !mayHaveCommitted || entries.stream().noneMatch(Entry::hasWrites);
         for (Entry each : entries) {
             ObjectImage.Commit commit = each.commit();
-            RowVersion now = Sql.first(
-                    connection, sql, RowTransaction::version, commit.from().id());
+            RowVersion now = lockAgain(connection, each);
             if (now == null
                     && each.inserted != null
                     && insertAgain(connection, commit.from().id(), each.inserted)) {
                 now = commit.from();
             }
-            if (each.hasWrites() && commit.to().equals(now)) {
-                return Outcome.COMMITTED;
+            Outcome outcome = each.hasWrites() ? outcome(connection, commit, now) : Outcome.UNKNOWN;
+            if (outcome == Outcome.COMMITTED) {
+                return outcome;
             }
             isUnchanged &= commit.from().equals(now);
-            isUncommitted |= each.hasWrites() && commit.from().equals(now);
+            isUncommitted |= outcome == Outcome.NOT_COMMITTED;
         }
         if (isUnchanged
                 && (attempt == null
@@ -387,6 +511,43 @@ final class RowTransaction implements VersionedStore.Transaction {
             return Outcome.COMMITTED;
         }
         return isUncommitted ? Outcome.NOT_COMMITTED : Outcome.UNKNOWN;
+    }
+
+    private @Nullable RowVersion lockAgain(Connection connection, Entry entry) throws SQLException {
+        String sql = SELECT_VERSION + " and " + database.dialect().locking() + " is not null for update";
+        return Sql.first(
+                connection, sql, RowTransaction::version, entry.commit().from().id());
+    }
+
+    /**
+     * Finds out whether the writes of an ended transaction took effect. If other calls have followed, the journal tells:
+     * the place of the last piece is taken either by that piece, or by the piece of another commit.
+     *
+     * @param now the version of the row, which is locked; null if there is no row
+     */
+    private static Outcome outcome(Connection connection, ObjectImage.Commit commit, @Nullable RowVersion now)
+            throws SQLException {
+        if (commit.to().equals(now) || commit.from().equals(now)) {
+            return commit.to().equals(now) ? Outcome.COMMITTED : Outcome.NOT_COMMITTED;
+        }
+        for (int i = commit.writes().size() - 1; i >= 0; i--) {
+            // Earlier releases merge the pieces of a file into one at position 0.
+            if (commit.writes().get(i) instanceof FolderRows.Piece piece && piece.position() > 0) {
+                long number = commit.numberOf(i);
+                List<Boolean> same = Sql.list(
+                        connection,
+                        "select number, data from reknit_piece where folder = ? and file = ? and position = ?",
+                        row -> row.getLong(1) == number
+                                && Arrays.equals(row.getBytes(2), piece.data().array()),
+                        commit.from().id(),
+                        piece.file(),
+                        piece.position());
+                if (!same.isEmpty()) {
+                    return same.contains(true) ? Outcome.COMMITTED : Outcome.NOT_COMMITTED;
+                }
+            }
+        }
+        return Outcome.UNKNOWN;
     }
 
     /** Returns false if another call has created the object since. */
@@ -444,9 +605,7 @@ final class RowTransaction implements VersionedStore.Transaction {
         for (Entry each : entries) {
             ObjectImage.Commit commit = each.commit();
             for (int i = 0; i < commit.writes().size(); i++) {
-                commit.writes()
-                        .get(i)
-                        .addTo(batch, commit.from().id(), commit.from().number() + i + 1);
+                commit.writes().get(i).addTo(batch, commit.from().id(), commit.numberOf(i));
             }
             addOutboxes(batch, each);
         }
@@ -517,6 +676,7 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
         entries.clear();
         blank.clear();
+        reserved.clear();
         locks.close();
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Statements that run in order. PostgreSQL receives many of them in one round trip. Not thread-safe. */
 public final class Batch implements Updates {
@@ -15,6 +16,14 @@ public final class Batch implements Updates {
 
     private final List<String> statements = new ArrayList<>();
     private final List<List<Object>> parameters = new ArrayList<>();
+
+    private @Nullable Rider rider;
+
+    /** Sets a query that follows the last statement. It is dropped if there is no statement. */
+    public Batch with(@Nullable Rider query) {
+        rider = query;
+        return this;
+    }
 
     @Override
     public void add(String sql, Object... values) {
@@ -32,19 +41,25 @@ public final class Batch implements Updates {
         int step = dialect == Dialect.POSTGRESQL ? MAX_PER_ROUND_TRIP : 1;
         for (int from = 0; from < counts.length; from += step) {
             int to = Math.min(counts.length, from + step);
+            Rider last = to == counts.length ? rider : null;
             String sql = rewrite.apply(String.join("; ", statements.subList(from, to)));
+            List<Object> values = new ArrayList<>();
+            parameters.subList(from, to).forEach(values::addAll);
+            if (last != null) {
+                sql += "; " + last.sql();
+                values.addAll(last.parameters());
+            }
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
-                Sql.bind(
-                        statement,
-                        parameters.subList(from, to).stream()
-                                .flatMap(List::stream)
-                                .toArray());
+                Sql.bind(statement, values.toArray());
                 statement.execute();
                 for (int i = from; i < to; i++) {
                     if (i > from) {
                         statement.getMoreResults();
                     }
                     counts[i] = statement.getUpdateCount();
+                }
+                if (last != null) {
+                    last.read(statement);
                 }
             }
         }

@@ -13,6 +13,7 @@ import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.atomic.PendingUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
+import dev.reknit.runtime.durable.shared.RowParticipant;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.reflect.Method;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A database transaction in an atomic unit. While the objects prepare, it inserts a row into the {@link DecisionTable},
- * so its commit decides the unit.
+ * so its commit decides the unit. It needs no such row if the objects are themselves rows of this transaction.
  *
  * <p>A unit may use several databases. The transaction that writes decides, and the others may only read, unless a
  * Jakarta manager commits them together. For the thread of the unit.
@@ -77,8 +78,11 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** Whether a shared store has begun this transaction, and the application has not used it yet. */
     boolean hasOnlyLocks;
 
-    /** Null unless this transaction decides the outcome for other participants. */
+    /** Null unless this transaction decides the outcome for participants that commit separately. */
     private @Nullable Decision decision;
+
+    /** One of the participants if they all are rows of this transaction, which then shows the outcome itself. */
+    private @Nullable RowParticipant witness;
 
     private @Nullable CommitUnknownException unknown;
 
@@ -418,6 +422,8 @@ public abstract class DecidingTransaction implements OuterTransaction {
             if (!isIntact) {
                 onConnection(connection -> Sql.run(connection, "select 1"));
             }
+        } else if (others.stream().allMatch(each -> each instanceof RowParticipant rows && rows.isWrittenIn(this))) {
+            witness = (RowParticipant) others.get(0);
         } else {
             decision = new Decision(onConnection(source.tables()::require), of, others);
         }
@@ -431,8 +437,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
     @Override
     public final void announce(AtomicUnit of, List<Participant> others) {
         try {
-            savepoints.confirm(
-                    onConnection(Objects.requireNonNull(decision)::write).counter());
+            if (decision != null) {
+                savepoints.confirm(onConnection(decision::write).counter());
+            }
         } catch (SQLException failure) {
             if (SqlAdvice.isTableMissing(failure)) {
                 source.tables().clear();
@@ -463,8 +470,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
         group.forEach(each -> each.dismiss(commits));
     }
 
-    final boolean hasDecisionRow() {
-        return decision != null;
+    /** Returns whether the outcome can be looked up after a commit that got no answer. */
+    final boolean recordsOutcome() {
+        return decision != null || witness != null;
     }
 
     /**
@@ -474,7 +482,14 @@ public abstract class DecidingTransaction implements OuterTransaction {
      */
     final boolean hasFailed(AtomicUnit of, Exception failure) {
         String remedy = "It has changed only rows: check whether they exist before you repeat it";
-        if (decision != null) {
+        if (witness != null) {
+            try {
+                return !witness.hasCommitted();
+            } catch (StoreException unresolved) {
+                failure.addSuppressed(unresolved);
+                remedy = unresolved.getMessage() + " Read the state before you repeat the call";
+            }
+        } else if (decision != null) {
             try {
                 return !source.isKept(name(), of.id());
             } catch (StoreException unreachable) {
@@ -498,7 +513,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     @Override
     public final void finished(AtomicUnit of, List<Participant> others) {
-        Objects.requireNonNull(decision).table().finished(decision);
+        if (decision != null) {
+            decision.table().finished(decision);
+        }
     }
 
     @Override

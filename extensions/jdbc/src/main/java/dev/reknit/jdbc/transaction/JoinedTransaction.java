@@ -162,6 +162,7 @@ public final class JoinedTransaction extends DecidingTransaction {
         if (hasOnlyLocks) {
             source.isolatingMethods().add(Objects.requireNonNull(unit).site());
             mayHaveLostLocks = true;
+            savepoints.resetTo(0);
             complete(false);
         }
     }
@@ -365,11 +366,11 @@ public final class JoinedTransaction extends DecidingTransaction {
     }
 
     /**
-     * Limits the idle time of a MySQL session that has a decision row. Recovery waits for that row, so MySQL must not
+     * Limits the idle time of a MySQL session that records an outcome. The lookup waits for its rows, so MySQL must not
      * keep the session of a lost client for hours.
      */
     private void limitIdleTime(String assignments) throws SQLException {
-        if (hasDecisionRow() && Dialect.of(connection) == Dialect.MYSQL) {
+        if (recordsOutcome() && Dialect.of(connection) == Dialect.MYSQL) {
             onConnection(own -> Sql.run(own, "set " + assignments));
         }
     }

@@ -279,7 +279,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
                 | SystemException
                 | RuntimeException failure) {
             boolean isRefused = failure instanceof RollbackException && !CommitUnknownException.isUnanswered(failure);
-            if ((isRefused && !hasDecisionRow()) || hasFailed(of, failure)) {
+            if ((isRefused && !recordsOutcome()) || hasFailed(of, failure)) {
                 throw notCommitted(of, failure);
             }
             mixed = failure instanceof HeuristicMixedException some ? some : null;

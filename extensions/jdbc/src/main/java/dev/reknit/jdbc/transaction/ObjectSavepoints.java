@@ -2,6 +2,7 @@ package dev.reknit.jdbc.transaction;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.event.StoreCode;
@@ -48,6 +49,9 @@ final class ObjectSavepoints {
 
     private long lastIssued;
 
+    /** The number that was {@linkplain #preset set in advance}, until the first statement uses it; otherwise 0. */
+    private long preset;
+
     /** The progress of the objects that {@link #expected} stands for. */
     private @Nullable Object recorded;
 
@@ -87,6 +91,12 @@ final class ObjectSavepoints {
         if (finished || unavailable != null || transaction.unit == null || isRecorded()) {
             return;
         }
+        if (preset > 0) {
+            expected = preset;
+            preset = 0;
+            recorded = progress();
+            return;
+        }
         long previous = expected;
         long next = ++lastIssued;
         try {
@@ -102,6 +112,21 @@ final class ObjectSavepoints {
         }
         expected = next;
         recorded = progress();
+    }
+
+    /**
+     * Returns a query that sets PostgreSQL's counter for the first statement of the application; null if it is set.
+     * There can be no savepoint of the application before that statement, so the counter need not follow the changes.
+     */
+    @Nullable
+    Rider preset() {
+        if (lastIssued > 0) {
+            return null;
+        }
+        TransactionCounter.Setting setting = new TransactionCounter.Setting();
+        counter = setting;
+        long first = ++lastIssued;
+        return setting.setting(first, any -> preset = first);
     }
 
     private void counterFailed(SQLException failure) throws SQLException {
@@ -235,6 +260,7 @@ final class ObjectSavepoints {
 
     /** Notes that Reknit itself has rolled back statements. The objects stay as they are, and are recorded again. */
     void resetTo(long number) {
+        preset = 0;
         expected = number;
         recorded = null;
     }
@@ -265,6 +291,14 @@ final class ObjectSavepoints {
     /** Returns whether the counter is set, and a statement of the commit can return its {@link #confirm value}. */
     boolean canBeConfirmed() {
         return expected > 0 && counter instanceof TransactionCounter.Setting && !isLost;
+    }
+
+    /** Returns a query that {@linkplain #confirm confirms} the counter; null if none is needed or possible. */
+    @Nullable
+    Rider confirmation() {
+        return canBeConfirmed()
+                ? new Rider("select " + TransactionCounter.Setting.VALUE, List.of(), this::confirm)
+                : null;
     }
 
     /** Accepts the value of the counter that another statement has read, so that {@link #verify} need not ask. */

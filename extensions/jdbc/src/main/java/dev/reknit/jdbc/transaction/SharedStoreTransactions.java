@@ -4,6 +4,7 @@ import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.shared.ApplicationTransactions;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -207,6 +208,17 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
         @Override
         public String qualify(String sql) {
             return SharedStoreTransactions.this.qualify(sql);
+        }
+
+        @Override
+        public @Nullable Rider withLock() {
+            boolean isUnused = transaction.hasOnlyLocks && database.dialect() == Dialect.POSTGRESQL;
+            return isUnused ? transaction.savepoints.preset() : null;
+        }
+
+        @Override
+        public @Nullable Rider withWrites() {
+            return transaction.savepoints.confirmation();
         }
 
         @Override

@@ -1,13 +1,16 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.jdbc.sql.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 
 /**
  * A number that is stored inside a transaction, so that every rollback resets it to its value at the savepoint, or to
@@ -68,6 +71,12 @@ sealed interface TransactionCounter {
         @Override
         public boolean remove(Connection connection, long expected) throws SQLException {
             return read(connection) == expected;
+        }
+
+        /** Returns a query that sets the number without a check. */
+        Rider setting(long number, Consumer<String> done) {
+            String sql = "select set_config('" + NAME + "', ?, false) || set_config('" + NAME + "', ?, true)";
+            return new Rider(sql, List.of(prefix + number + COMMITTED, prefix + number), done);
         }
 
         long parse(String value) {

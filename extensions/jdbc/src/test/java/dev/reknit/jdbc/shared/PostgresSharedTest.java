@@ -76,6 +76,24 @@ class PostgresSharedTest {
     }
 
     @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    class CatchUp extends CatchUpTest {
+        @Override
+        protected DataSource newDatabase() {
+            return newSchema();
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    class Reads extends CommittedReadsTest {
+        @Override
+        protected DataSource newDatabase() {
+            return newSchema();
+        }
+    }
+
+    @Nested
     class Transactions extends SharedTransactionsTest {
         @Override
         protected DataSource newDatabase() {

@@ -2,8 +2,13 @@ package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.jdbc.AtomicDataSource;
+import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.Wallet;
+import dev.reknit.jdbc.Warehouse;
+import dev.reknit.jdbc.Warehouse.Part;
 import dev.reknit.runtime.durable.Checkpoints;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +17,8 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Counts the statements, bytes and threads of a shared store in PostgreSQL. */
@@ -50,7 +57,7 @@ public abstract class SharedCosts {
         assertThat(small.get("load").statements).isEqualTo(1);
         assertThat(small.get("call")).isEqualTo(new Cost(2, 0));
         assertThat(small.get("read")).isEqualTo(new Cost(1, 0));
-        assertThat(small.get("transfer")).isEqualTo(new Cost(3, 0));
+        assertThat(small.get("transfer")).isEqualTo(new Cost(2, 0));
     }
 
     @Test
@@ -62,14 +69,77 @@ public abstract class SharedCosts {
     }
 
     @Test
-    void requestsAfterAChangeByAnotherProcess_needOneLoad() {
+    void requestsAfterAChangeByAnotherProcess_needNoFurtherRoundTrip() {
         try (SharedNode other = new SharedNode(database).pause()) {
             node.get("ann").add(1);
             other.get("ann").add(1);
             assertThat(cost(() -> node.get("ann").size()).statements).isEqualTo(1);
             other.get("ann").add(1);
-            assertThat(cost(() -> node.get("ann").add(1)).statements).isEqualTo(3);
+            assertThat(cost(() -> node.get("ann").add(1)).statements).isEqualTo(2);
         }
+    }
+
+    /** The last two kinds are refilled or reloaded, but from bytes that the process has already. */
+    @ParameterizedTest
+    @EnumSource(names = {"FIELD", "MAP", "LIST", "BYTES", "LINKED_MAP", "KEYED_BY_OBJECT"})
+    void smallChangeByAnotherProcess_costsTheSameForAMegabyteAsForAHundredBytes(Part part) {
+        try (SharedNode other = new SharedNode(database).pause()) {
+            List<Cost> small = costsInTurn(other, "small", part, 100);
+            List<Cost> large = costsInTurn(other, "large", part, 1 << 20);
+
+            System.out.println(part + " of 100 B: " + small + "; of 1 MB: " + large);
+            assertThat(large).map(Cost::statements).isEqualTo(List.of(1, 2, 1, 2, 1, 2));
+            assertThat(small).map(Cost::statements).isEqualTo(List.of(1, 2, 1, 2, 1, 2));
+            assertThat(large).allMatch(each -> each.bytesRead > 0 && each.bytesRead < 1_000);
+        }
+    }
+
+    /** Returns the costs of a getter and of a call, each after a change by the other process, for three rounds. */
+    private List<Cost> costsInTurn(SharedNode other, String key, Part part, int bytes) {
+        Warehouse there = other.warehouse(key);
+        there.fill(part, bytes);
+        Checkpoints.checkpoint(there);
+        Warehouse here = node.warehouse(key);
+
+        List<Cost> costs = new ArrayList<>();
+        for (long seed = 0; seed < 3; seed++) {
+            long first = 10 * seed;
+            changeVisibly(there, part, first);
+            costs.add(cost(here::count));
+            changeVisibly(there, part, first + 1);
+            costs.add(cost(() -> changeVisibly(here, part, first + 2)));
+        }
+        assertThat(here.contents()).isEqualTo(there.contents());
+        return costs;
+    }
+
+    private static boolean changeVisibly(Warehouse warehouse, Part part, long seed) {
+        warehouse.atomically(() -> {
+            warehouse.change(part, seed);
+            warehouse.change(Part.COUNTER, seed);
+        });
+        return true;
+    }
+
+    @Test
+    void transferWithARow_afterChangesByAnotherProcess_takesFourRoundTrips_andNoDecisionRow() {
+        Program.createLedger(database);
+        DataSource source = node.call(() -> AtomicDataSource.of(node.wire));
+        Supplier<Boolean> transfer = () -> {
+            node.transfer("ann", "bob", () -> Program.run(source, "insert into ledger values (1)"));
+            return true;
+        };
+        try (SharedNode other = new SharedNode(database).pause()) {
+            node.call(transfer);
+            other.transfer("bob", "ann", () -> {});
+            node.call(transfer);
+            other.transfer("bob", "ann", () -> {});
+
+            assertThat(cost(transfer).statements).isLessThanOrEqualTo(4);
+            assertThat(other.get("bob").amounts()).containsExactly(1L, -1L, 1L, -1L, 1L);
+        }
+        assertThat(sql.queryForList("select id from reknit_decision where id <> 'database'"))
+                .isEmpty();
     }
 
     private Map<String, Cost> costs(String key) {
@@ -116,17 +186,6 @@ public abstract class SharedCosts {
         assertThat(Thread.activeCount() - before).isLessThan(50);
         assertThat(sql.queryForObject("select count(*) from reknit_object where owner like 'process%'", Integer.class))
                 .isZero();
-    }
-
-    @Test
-    void objectThatProcessesChangeInTurn_isLoadedFromFewRows() {
-        try (SharedNode other = new SharedNode(database).pause()) {
-            for (int i = 1; i <= 60; i++) {
-                assertThat((i % 2 == 0 ? node : other).get("ann").add(1)).isEqualTo(i);
-            }
-        }
-        assertThat(sql.queryForObject("select count(*) from reknit_piece", Integer.class))
-                .isLessThan(30);
     }
 
     @Test

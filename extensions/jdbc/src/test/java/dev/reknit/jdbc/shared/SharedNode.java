@@ -1,7 +1,9 @@
 package dev.reknit.jdbc.shared;
 
 import dev.reknit.jdbc.DataSources;
+import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wallet;
+import dev.reknit.jdbc.Warehouse;
 import dev.reknit.jdbc.Wire;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.Environment;
@@ -16,6 +18,7 @@ import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.RecordedEvents;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +34,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** One of several applications on a shared store, in this JVM. Its lease expires only when a test says so. */
 public final class SharedNode implements Clock, Scheduler, AutoCloseable {
     public static final Class<?> WALLET = WovenClasses.load("EffectWallet");
+    private static final Class<?> DEPOT = WovenClasses.load("Depot");
     private static final Class<?> MAILBOX = WovenClasses.load("Mailbox");
     private static final long TIMER_SPEEDUP = 20;
 
@@ -48,6 +52,16 @@ public final class SharedNode implements Clock, Scheduler, AutoCloseable {
         DataSources.of(environment).register(DataSources.DEFAULT, wire);
         set("type", "jdbc").set("shared", "on").set("lease", "1h");
         environment.configuration().set("reknit.locks.lease", "1h");
+    }
+
+    private SharedNode(Path folder) {
+        wire = new Wire(TestDatabase.emptyInMemory());
+        set("folder", folder.toString());
+    }
+
+    /** Returns an application with the same classes and a folder store, for comparison. */
+    static SharedNode inFolder(Path folder) {
+        return new SharedNode(folder);
     }
 
     SharedNode set(String word, String value) {
@@ -71,6 +85,10 @@ public final class SharedNode implements Clock, Scheduler, AutoCloseable {
 
     Wallet get(Class<?> type, String key) {
         return (Wallet) call(() -> Checkpoints.get(type, key));
+    }
+
+    Warehouse warehouse(String key) {
+        return (Warehouse) call(() -> Checkpoints.get(DEPOT, key));
     }
 
     Wallet construct(String key) {

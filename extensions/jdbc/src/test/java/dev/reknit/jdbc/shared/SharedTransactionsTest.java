@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -185,13 +186,67 @@ public class SharedTransactionsTest {
         }
     }
 
-    @Test
-    void decisionsOfCommittedTransfers_areDeleted() {
-        atomic(one, database);
-        for (int i = 0; i < 160; i++) {
-            one.transfer("ann", "bob", () -> {});
+    /** The outcome is looked up only after the other process has committed again, so the version does not tell it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitWithoutAnswer_isResolvedByTheJournal_afterLaterCommits(boolean hasCommitted) {
+        Wire wire = new Wire(database);
+        DataSource source = atomic(one, wire);
+        Runnable transfer = () -> one.transfer("ann", "bob", () -> Program.run(source, ROW));
+        transfer.run();
+        transfer.run();
+        int before = wire.messages();
+        transfer.run();
+        wire.cutAt(2 * wire.messages() - before, hasCommitted);
+        one.wire.before(
+                one.wire.messages() + 1 + statementsBeforeLocks(2),
+                () -> other.start(() -> {
+                            other.transfer("ann", "bob", () -> {});
+                            return true;
+                        })
+                        .join());
+
+        if (hasCommitted) {
+            transfer.run();
+        } else {
+            assertThatThrownBy(transfer::run).isInstanceOf(StoreException.class).hasMessageContaining("rolled back");
         }
-        assertThat(sql.queryForObject("select count(*) from reknit_decision", Integer.class))
+        assertTransfers(hasCommitted ? 5 : 4);
+        assertThat(Program.sum(database)).isEqualTo(hasCommitted ? 4 : 3);
+    }
+
+    @Test
+    void decisionsOfTransfersWithAnotherDatabase_areDeleted() {
+        DataSource rows = TestDatabase.emptyInMemory();
+        Program.createLedger(rows);
+        DataSource source = atomic(one, rows);
+        for (int i = 0; i < 160; i++) {
+            one.transfer("ann", "bob", () -> Program.run(source, ROW));
+        }
+        assertThat(new JdbcTemplate(rows).queryForObject("select count(*) from reknit_decision", Integer.class))
                 .isLessThan(110);
+    }
+
+    /** The first two keys have the same hash code, on which the order of locking is based. */
+    @Test
+    void transfersOfManyThreads_areNeverRejectedAsADeadlock() {
+        List<String> keys = List.of("Aa", "BB", "ann");
+        DataSource here = atomic(one, database);
+        DataSource there = atomic(other, database);
+        IntStream.range(0, 6)
+                .mapToObj(thread -> (thread < 4 ? one : other).start(() -> {
+                    for (int i = 0; i < 15; i++) {
+                        String from = keys.get((thread + i) % 3);
+                        String to = keys.get((thread + i + 1 + thread % 2) % 3);
+                        (thread < 4 ? one : other)
+                                .transfer(from, to, () -> Program.run(thread < 4 ? here : there, ROW));
+                    }
+                    return true;
+                }))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        assertThat(Program.sum(database)).isEqualTo(90);
+        assertThat(keys.stream().mapToInt(key -> other.get(key).size()).sum()).isEqualTo(180);
     }
 }

@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>An object of a shared store is brought up to date in the same way, and is not reloaded until the method
- * returns.
+ * <p>An object of a shared store is brought up to date in the same way, and the method sees only committed state.
  *
  * <p>Safe for use by several threads.
  *
@@ -124,15 +123,15 @@ public final class ReadGate {
      * reads}.
      */
     public boolean hasToAsk(Object self) {
+        MovableObject movable = replicated ? MovableObject.of(self) : null;
+        if (movable != null) {
+            return !movable.isUsedByThisThread();
+        }
         EarlyReads.reading(self, ReadGate.class);
         return replicated && isCalledFromOutside(self);
     }
 
     private static boolean isCalledFromOutside(Object self) {
-        MovableObject movable = MovableObject.of(self);
-        if (movable != null) {
-            return !movable.isUsedByThisThread();
-        }
         InstanceLock lock = InstanceLock.of(self);
         return lock.listener() instanceof JournalOwner owner
                 && owner.isReplicated()
@@ -157,12 +156,8 @@ public final class ReadGate {
         }
         MovableObject movable = MovableObject.of(self);
         if (movable != null) {
-            movable.acquireAndPin();
-            try {
-                return reader.body.invokeExact(self, arguments);
-            } finally {
-                movable.unpin();
-            }
+            MethodHandle body = reader.body;
+            return movable.read(object -> (Object) body.invokeExact(object, arguments));
         }
         Object around = READ.get();
         Scope scope = reader.gate.open(self, null);

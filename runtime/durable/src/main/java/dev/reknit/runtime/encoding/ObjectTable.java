@@ -433,7 +433,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Registers an object as saved under a given number. */
-    void put(Object object, long number) {
+    @Internal
+    public void put(Object object, long number) {
         if (looksOn || !(object instanceof Marked marked && claim(marked, number) && reportsWrites(object))) {
             others.put(object, number);
             shared |= object instanceof Marked;
@@ -466,7 +467,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Re-arms write reporting for a numbered object. */
-    void watch(Object object, long number) {
+    @Internal
+    public void watch(Object object, long number) {
         if (object instanceof Marked marked && marked.reknit$mark() >= 0 && marks.number(marked) == number) {
             boolean unused = marks.keep(marked, number);
         } else if (!looksOn && object instanceof Marked marked && Keeper.isShared(marked)) {
@@ -475,7 +477,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Reserves all numbers up to the given one. */
-    void numberBehind(long last) {
+    @Internal
+    public void numberBehind(long last) {
         next = Math.max(next, last + 1);
     }
 
@@ -496,7 +499,8 @@ public final class ObjectTable extends Numbers {
         fingerprints.remove(number);
     }
 
-    EditHistories histories() {
+    @Internal
+    public EditHistories histories() {
         return histories;
     }
 

@@ -84,6 +84,7 @@ public final class CheckpointGate {
                 FailureMatcher.any(),
                 (self, result) -> false,
                 withArguments,
+                false,
                 Answer.JOURNALED,
                 Long.MAX_VALUE,
                 new CaptureLayouts(lookup),
@@ -109,13 +110,14 @@ public final class CheckpointGate {
         if (known.isEmpty() || self == null) {
             return Scope.UNGUARDED;
         }
+        CheckpointPlan plan = known.get();
         CommitListener listener = InstanceLock.listenerOf(self);
         if (listener != null
                 && listener.joinsTransactions()
+                && !plan.readOnly()
                 && UndoLog.ofThread().mayJoin(self)) {
             listener.joinTransaction(this);
         }
-        CheckpointPlan plan = known.get();
         return plan.usesPool().get() ? openAfterPools(plan, self, arguments) : LogScope.open(plan, self, arguments);
     }
 

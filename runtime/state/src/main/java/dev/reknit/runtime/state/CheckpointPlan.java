@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param restoring the failures that cause a rollback
  * @param rejects the results that cause a rollback
  * @param arguments whether the arguments are rolled back as well
+ * @param readOnly whether a call that changes anything is rejected
  * @param answer the durability that a normal return requires
  * @param lockNanos how long an atomic method waits for the lock of an object
  * @param usesPool set once a call has asked a pool of the {@link PoolOrder} for a connection
@@ -36,6 +37,7 @@ record CheckpointPlan(
         FailureMatcher restoring,
         ResultTest rejects,
         boolean arguments,
+        boolean readOnly,
         Answer answer,
         long lockNanos,
         CaptureLayouts layouts,
@@ -55,6 +57,7 @@ record CheckpointPlan(
                     FailureMatcher.any(),
                     rejects(method),
                     atomic.arguments(),
+                    false,
                     Answer.SAFE,
                     Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
                     new CaptureLayouts(lookup),
@@ -71,11 +74,15 @@ record CheckpointPlan(
             throw new IllegalStateException(
                     "@Checkpointed on " + method.site() + ": a static method has no object; allowed: instance methods");
         }
+        boolean readOnly = !journaled && checkpointed.readOnly();
         return new CheckpointPlan(
                 method,
-                journaled ? FailureMatcher.any() : new FailureMatcher(checkpointed.restoreOn(), checkpointed.skipOn()),
+                journaled || readOnly
+                        ? FailureMatcher.any()
+                        : new FailureMatcher(checkpointed.restoreOn(), checkpointed.skipOn()),
                 rejects(method),
                 checkpointed.arguments(),
+                readOnly,
                 journaled ? Answer.JOURNALED : answer(method),
                 Long.MAX_VALUE,
                 new CaptureLayouts(lookup),
@@ -110,7 +117,15 @@ record CheckpointPlan(
     CheckpointPlan forTransaction() {
         long defaultLockTimeout = Nanos.of(10, ChronoUnit.SECONDS);
         return new CheckpointPlan(
-                method, FailureMatcher.any(), rejects, false, Answer.SAFE, defaultLockTimeout, layouts, usesPool);
+                method,
+                FailureMatcher.any(),
+                rejects,
+                false,
+                false,
+                Answer.SAFE,
+                defaultLockTimeout,
+                layouts,
+                usesPool);
     }
 
     /** Returns the method's location, for events. */

@@ -120,6 +120,11 @@ public interface CommitListener {
         return true;
     }
 
+    /** Returns whether the log entries from a position on change the object's own state. Must not throw. */
+    default boolean isStateChanged(UndoLog log, int from) {
+        return false;
+    }
+
     /** Returns the change tracker of the object's state, or null if it has none. */
     default @Nullable Keeper keeper() {
         return null;

@@ -15,7 +15,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -182,11 +181,31 @@ public abstract class HeldLocks {
             }
         }
         if (objects.size() > 1) {
-            objects.sort(Comparator.comparingInt(each -> InstanceLock.of(each).rank()));
+            objects.sort((one, other) -> InstanceLock.compare(InstanceLock.of(one), InstanceLock.of(other)));
         }
-        for (Object each : objects) {
-            lock(each, site);
+        for (int i = 0, reserved = 0; i < objects.size(); i++) {
+            if (i == reserved) {
+                reserved += reserve(objects, i);
+            }
+            lock(objects.get(i), site);
         }
+    }
+
+    /** Reserves the shared objects that follow each other from an index on. Returns how many objects that covers. */
+    private int reserve(List<Object> objects, int from) {
+        if (InstanceLock.of(objects.get(from)).residence() == null) {
+            return 1;
+        }
+        List<Residence> shared = new ArrayList<>(objects.size() - from);
+        for (int i = from; i < objects.size(); i++) {
+            InstanceLock lock = InstanceLock.of(objects.get(i));
+            Residence residence = lock.residence();
+            if (residence == null || lock.isHeldByCurrentThread() || shared.contains(residence)) {
+                break;
+            }
+            shared.add(residence);
+        }
+        return shared.size() < 2 ? 1 : shared.get(0).reserve(shared, limitNanos);
     }
 
     /**

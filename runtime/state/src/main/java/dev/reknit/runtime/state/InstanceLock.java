@@ -79,8 +79,17 @@ public final class InstanceLock extends ReentrantLock {
         residence = own;
     }
 
-    /** Returns the position of this lock in the order in which atomic calls acquire their locks. */
-    int rank() {
+    /** Compares two locks by the order in which atomic calls acquire them. */
+    static int compare(InstanceLock one, InstanceLock other) {
+        int order = Integer.compare(one.rank(), other.rank());
+        return order != 0 ? order : one.tieBreaker().compareTo(other.tieBreaker());
+    }
+
+    private String tieBreaker() {
+        return residence == null ? "" : residence.tieBreaker();
+    }
+
+    private int rank() {
         return residence == null ? System.identityHashCode(this) : residence.rank();
     }
 
@@ -284,22 +293,36 @@ public final class InstanceLock extends ReentrantLock {
         }
         if (residence != null && !isHeldByCurrentThread()) {
             enterMovable(residence, object, site);
-        } else if (!tryLock()) {
-            new LockWait(this, object, site).enter();
+        } else {
+            take(object, site);
         }
     }
 
     private void enterMovable(Residence movable, Object object, Site site) {
         HeldLocks unit = HeldLocks.current();
         try {
-            movable.enter(unit == null ? -1 : unit.limitNanos(), () -> {
-                if (!tryLock()) {
-                    new LockWait(this, object, site).enter();
-                }
-            });
+            movable.enter(unit == null ? -1 : unit.limitNanos(), () -> take(object, site));
         } catch (Throwable failure) {
             leave(0);
             throw failure;
+        }
+    }
+
+    /**
+     * As {@link #enter}, for a read-only call outside of a transaction. The call does not exclude other processes from
+     * a shared object. The caller releases the lock on a failure.
+     */
+    void enterToRead(Object object, Site site) {
+        if (residence != null && !isHeldByCurrentThread()) {
+            residence.enterToRead(() -> take(object, site));
+        } else {
+            enter(object, site);
+        }
+    }
+
+    private void take(Object object, Site site) {
+        if (!tryLock()) {
+            new LockWait(this, object, site).enter();
         }
     }
 

@@ -82,7 +82,11 @@ final class LogScope extends CopyingScope {
         int heldBefore = lock.getHoldCount();
         LogScope scope;
         try {
-            lock.enter(self, plan.site());
+            if (plan.readOnly() && unit == null) {
+                lock.enterToRead(self, plan.site());
+            } else {
+                lock.enter(self, plan.site());
+            }
             if (unit != null && heldBefore == 0) {
                 lock.holder(unit);
             }
@@ -411,10 +415,15 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    /** Rolls back and throws if the call has changed an object that no longer accepts changes. */
+    /** Rolls back and throws if the call has changed an object that no longer accepts changes, or is read-only. */
     private void refuseChanges() {
         String why = lock == null ? null : lock.refusal();
-        if (why != null && !undone && log.mark() != referencesBefore && isChanged()) {
+        boolean hasEntries = !undone && log.mark() != referencesBefore;
+        if (why == null && hasEntries && violatesReadOnly()) {
+            why = "it has changed its object, but is @Checkpointed(readOnly = true). Make the change in another method,"
+                    + " or remove readOnly";
+        }
+        if (why != null && hasEntries && isChanged()) {
             CheckpointPlan called = Objects.requireNonNull(plan);
             IllegalStateException refused = new IllegalStateException(called.site() + " was rolled back: " + why);
             try {
@@ -424,6 +433,11 @@ final class LogScope extends CopyingScope {
             }
             throw refused;
         }
+    }
+
+    private boolean violatesReadOnly() {
+        CommitListener listener = plan != null && plan.readOnly() ? listener() : null;
+        return listener != null && listener.isStateChanged(log, referencesBefore);
     }
 
     private boolean isChanged() {
@@ -551,8 +565,11 @@ final class LogScope extends CopyingScope {
             log.interim().keeping(this);
         }
         if (held != null && !undone) {
-            held.committed(self, log, depth, referencesBefore);
-            if (depth == 0 && held.listener() == null) {
+            boolean isReadOnly = Objects.requireNonNull(plan).readOnly();
+            if (!isReadOnly) {
+                held.committed(self, log, depth, referencesBefore);
+            }
+            if (depth == 0 && (isReadOnly || held.listener() == null)) {
                 Keeper.committed(log, 0);
             }
         }

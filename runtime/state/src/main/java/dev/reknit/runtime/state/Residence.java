@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,26 @@ public interface Residence {
         acquire();
     }
 
+    /**
+     * Takes the object's lock and brings the state up to date, without excluding other processes. The caller releases
+     * the lock, also on a failure.
+     *
+     * @param lock waits for the object's lock, and takes it
+     */
+    default void enterToRead(Runnable lock) {
+        enter(-1, lock);
+    }
+
+    /**
+     * Excludes other processes from several objects at once. The caller then {@linkplain #enter enters} them in order.
+     *
+     * @param objects this object and those that follow it in the order of locking
+     * @return the number of leading objects that need no further call of this method; at least 1
+     */
+    default int reserve(List<Residence> objects, long limitNanos) {
+        return 1;
+    }
+
     /** Returns whether this thread keeps the lock beyond the end of a call, until the {@link Completion}. */
     default boolean isRetained() {
         return false;
@@ -34,6 +55,11 @@ public interface Residence {
 
     /** Returns the object's place in the order of locking, which is the same in all processes. */
     int rank();
+
+    /** Returns a text that orders the objects of equal {@link #rank}, and is the same in all processes. */
+    default String tieBreaker() {
+        return "";
+    }
 
     /**
      * Ends the outermost call of a thread on shared objects: commits their changes, and releases the retained locks.

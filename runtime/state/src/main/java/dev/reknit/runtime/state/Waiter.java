@@ -75,7 +75,19 @@ public final class Waiter implements AutoCloseable {
         return circle(false);
     }
 
+    /**
+     * Follows the edges twice. A single pass can combine an edge with a wait that began after that edge had ended: the
+     * owner of a lock releases it, and then waits for this thread. A thread releases nothing while it is registered, so
+     * if the second pass meets the same waiters, all its edges existed at the same time.
+     */
     private List<String> circle(boolean askJvm) {
+        List<Waiter> first = new ArrayList<>();
+        List<Waiter> second = new ArrayList<>();
+        List<String> found = follow(askJvm, first).isEmpty() ? List.of() : follow(askJvm, second);
+        return first.equals(second) ? found : List.of();
+    }
+
+    private List<String> follow(boolean askJvm, List<Waiter> met) {
         List<String> chain = new ArrayList<>();
         Set<Long> seen = new HashSet<>();
         long number = awaited();
@@ -85,6 +97,7 @@ public final class Waiter implements AutoCloseable {
             }
             Waiter next = ALL.get(number);
             if (next != null) {
+                met.add(next);
                 chain.add("thread " + next.thread.getName() + ", which " + next.doing.get());
                 number = next.awaited();
             } else if (askJvm) {

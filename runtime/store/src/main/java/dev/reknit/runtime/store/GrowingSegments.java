@@ -16,6 +16,9 @@ final class GrowingSegments {
     private static final int SMALLEST = 4 << 10;
     private static final int DOUBLINGS = 8;
 
+    /** The read-ahead for the records of another process, which are usually few and small. */
+    private static final int CATCH_UP_BYTES = 1 << 10;
+
     private final Folder folder;
     private final LogSettings settings;
     private final StoreEncryption secrets;
@@ -24,6 +27,11 @@ final class GrowingSegments {
 
     /** The segment that is being appended to; null if the next record begins a new segment. */
     private @Nullable Segment current;
+
+    /** The header of the newest segment, and that segment; null if there is none, or it was torn. */
+    private @Nullable FileHeader lastHeader;
+
+    private @Nullable Segment last;
 
     private long written;
 
@@ -38,17 +46,65 @@ final class GrowingSegments {
     private long resume() throws IOException {
         LogRecovery recovery =
                 new LogRecovery(folder, settings, secrets, new FolderAccess(folder, secrets), settings.segmentBytes());
-        SegmentScan last = recovery.scan(List.copyOf(firsts), Reading.of(secrets));
-        FileHeader header = Objects.requireNonNull(last.header());
-        written = last.next() - 1;
-        if (last.flaw() != null) {
+        SegmentScan scan = recovery.scan(List.copyOf(firsts), Reading.of(secrets));
+        FileHeader header = Objects.requireNonNull(scan.header());
+        written = scan.next() - 1;
+        if (scan.flaw() != null) {
             firsts.addAll(recovery.recover(0, Reading.of(secrets)).firsts());
-        } else if (header.version() == FileHeader.VERSION
-                && header.key().equals(secrets.currentId())
-                && header.extent() <= SMALLEST << DOUBLINGS) {
-            current = new Segment(header, folder.open(last.name()), last.end(), secrets.cipher(header), last.offsets());
+        } else {
+            continueAt(header, folder.open(scan.name()), scan.end(), scan.offsets());
         }
         return header.id();
+    }
+
+    private void continueAt(FileHeader header, DataFile file, long end, SegmentOffsets offsets) {
+        boolean isAppendable = header.version() == FileHeader.VERSION
+                && header.key().equals(secrets.currentId())
+                && header.extent() <= SMALLEST << DOUBLINGS;
+        lastHeader = header;
+        last = new Segment(header, file, end, isAppendable ? secrets.cipher(header) : null, offsets);
+        current = isAppendable ? last : null;
+    }
+
+    /**
+     * Reads the records that another process has appended to the folder, and continues after them.
+     *
+     * @throws IOException if they do not continue this log
+     */
+    void catchUp(RecordReader reader) throws IOException {
+        if (lastHeader == null || last == null) {
+            throw new IOException("the end of the log is not known");
+        }
+        readOn(lastHeader, last.file(), last.end(), last.offsets(), reader);
+        for (long first : Segments.in(folder)) {
+            if (firsts.add(first)) {
+                DataFile file = folder.open(Segments.name(first));
+                FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first);
+                if (header == null || header.id() != id || first != written + 1) {
+                    throw new IOException(Segments.name(first) + " does not continue the log");
+                }
+                readOn(header, file, FileHeader.BYTES, new SegmentOffsets(first), reader);
+            }
+        }
+    }
+
+    private void readOn(FileHeader header, DataFile file, long from, SegmentOffsets offsets, RecordReader reader)
+            throws IOException {
+        Frames frames = new Frames(file, header.extent(), id, header.number(), CATCH_UP_BYTES);
+        frames.skipTo(from, written + 1);
+        Contents contents = new Contents(header, secrets);
+        for (long offset = from; frames.next(); offset = frames.nextOffset()) {
+            offsets.add((int) (frames.nextOffset() - offset));
+            written++;
+            try {
+                if (frames.type() != Frame.CLOSED) {
+                    reader.read(written, frames.type(), frames.data(contents));
+                }
+            } catch (Contents.AlteredException altered) {
+                throw new IOException(altered.getMessage(), altered);
+            }
+        }
+        continueAt(header, file, frames.nextOffset(), offsets);
     }
 
     int salt() {
@@ -99,7 +155,9 @@ final class GrowingSegments {
         file.write(0, header.bytes());
         folder.rename(Segments.TEMPORARY, header.file());
         firsts.add(header.number());
-        return new Segment(header, file, FileHeader.BYTES, secrets.cipher(header), new SegmentOffsets(header.number()));
+        lastHeader = header;
+        last = new Segment(header, file, FileHeader.BYTES, secrets.cipher(header), new SegmentOffsets(header.number()));
+        return last;
     }
 
     void read(long last, Reading reading) {

@@ -229,6 +229,27 @@ public final class InlineStore implements Store {
         segments.read(durable, new Reading(from, reader, secrets));
     }
 
+    /**
+     * Passes the records that another process has appended to the folder to a reader, and continues after them. All
+     * records of this store must be durable, and no other thread may append meanwhile.
+     *
+     * @throws StoreException if the records do not continue this log; the store must not be used afterwards
+     */
+    public void catchUp(RecordReader reader) {
+        writing.lock();
+        try {
+            segments.catchUp(reader);
+            synchronized (this) {
+                appended = segments.written();
+            }
+            durable = appended;
+        } catch (IOException e) {
+            throw StoreException.on("Cannot continue the log in " + folder, e);
+        } finally {
+            writing.unlock();
+        }
+    }
+
     @Override
     public Snapshot writeSnapshot(long position, SnapshotWriter writer) {
         checkAvailable();

@@ -48,15 +48,17 @@ final class ReadAheadBuffer {
         this.file = file;
         this.end = end;
         this.bytes = (int) Math.min(bytes, end);
-        // A small file gets a heap buffer. Direct memory is freed late, so it would accumulate when many small files
-        // are read.
-        int capacity = this.bytes + overlap();
-        this.buffer = end <= OVERLAP ? ByteBuffer.allocate(capacity) : ByteBuffer.allocateDirect(capacity);
+        this.buffer = allocate(this.bytes + overlap());
     }
 
-    /** Returns the number of bytes to reserve in front of a block; 0 if the file fits in one block. */
+    /** A small buffer is on the heap. Direct memory is freed late, so it would accumulate over many small reads. */
+    private static ByteBuffer allocate(int capacity) {
+        return capacity <= OVERLAP ? ByteBuffer.allocate(capacity) : ByteBuffer.allocateDirect(capacity);
+    }
+
+    /** Returns the number of bytes to reserve in front of a block; 0 if no block is prefetched. */
     private int overlap() {
-        return bytes < end ? OVERLAP : 0;
+        return bytes == BYTES && bytes < end ? OVERLAP : 0;
     }
 
     /**
@@ -112,7 +114,7 @@ final class ReadAheadBuffer {
 
     private void refill(long offset, int length) throws IOException {
         if (buffer.capacity() < length) {
-            buffer = ByteBuffer.allocateDirect(length);
+            buffer = allocate(length);
         }
         buffer.clear().limit((int) Math.min(buffer.capacity(), end - offset));
         int read = file.read(offset, buffer);

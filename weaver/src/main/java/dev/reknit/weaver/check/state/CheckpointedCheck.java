@@ -84,6 +84,9 @@ public final class CheckpointedCheck implements Check {
                     "has no effect, since " + method.display() + " has no parameters; remove it");
         }
         checkOnlyAboutCalls(subject, Map.of(), problems);
+        if (subject.annotation().flag("readOnly")) {
+            checkReadOnly(subject, method, problems);
+        }
         StateWalk walk = StateWalk.captured(subject.types());
         if (arguments) {
             walk.arguments(method, ", or leave arguments = false");
@@ -92,6 +95,20 @@ public final class CheckpointedCheck implements Check {
             walk.object(subject.type());
         }
         checkState(subject, problems, walk);
+    }
+
+    private static void checkReadOnly(Subject subject, MethodModel method, Problems problems) {
+        String descriptor = subject.annotation().written().descriptor();
+        String why = null;
+        if (subject.index().annotation(subject.type(), descriptor).isEmpty()) {
+            why = "applies only to the methods of a durable class; put @Checkpointed on the class, or remove it";
+        } else if (method.annotation(JournaledCheck.ANNOTATION).isPresent()
+                || method.annotation(AtomicCheck.ANNOTATION).isPresent()) {
+            why = "contradicts @Journaled and @Atomic, which commit changes; remove one of them";
+        }
+        if (why != null) {
+            problems.error(subject, "readOnly", true, "false", why);
+        }
     }
 
     /**

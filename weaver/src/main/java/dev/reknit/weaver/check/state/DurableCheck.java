@@ -34,6 +34,9 @@ public final class DurableCheck {
         failures.checkNotEmpty();
         failures.checkContradictions();
         checkKind();
+        if (said.flag("readOnly")) {
+            problems.error(at, "readOnly", true, "false", "applies to single methods; move it to those that only read");
+        }
         checkNumber("every", 0, "0 or more");
         checkNumber("interval", -1, "0 or more, Checkpointed.AUTO");
         checkNumber("keep", 1, "1 or more");

@@ -231,6 +231,42 @@ final class DurableCases {
         void change() {}
     }
 
+    @Checkpointed(readOnly = true)
+    @Expect("error: @Checkpointed.readOnly = true: applies to single methods; move it to those that only read;"
+            + " allowed: false")
+    static class ReadOnlyClass {
+        private int count;
+    }
+
+    @Checkpointed
+    static class ReadOnlyMethods {
+        private int count;
+
+        @Checkpointed(readOnly = true)
+        int right() {
+            return count;
+        }
+
+        @Journaled
+        @Checkpointed(readOnly = true)
+        @Expect("error: @Checkpointed.readOnly = true: contradicts @Journaled and @Atomic, which commit changes;"
+                + " remove one of them; allowed: false")
+        void change() {
+            count++;
+        }
+    }
+
+    static class ReadOnlyButNotDurable {
+        private int count;
+
+        @Checkpointed(readOnly = true)
+        @Expect("error: @Checkpointed.readOnly = true: applies only to the methods of a durable class; put"
+                + " @Checkpointed on the class, or remove it; allowed: false")
+        int count() {
+            return count;
+        }
+    }
+
     @Checkpointed
     @Expect("error: @Checkpointed: is on an interface, which has no mutable instances; annotate a class that has")
     interface Face {}

@@ -15,6 +15,7 @@ import dev.reknit.runtime.state.Verification;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,9 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     /** Whether the last search for shared parts found some of them unreachable. */
     private boolean droppedShared;
+
+    /** Null unless other processes change the object too. */
+    private @Nullable ForeignChanges foreign;
 
     public UnsavedState(ObjectContext object, JournalMode mode, ChangeListener listener) {
         binding = new StateBinding(object, mode, listener);
@@ -122,12 +126,21 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     @Override
     public void written(Object object) {
-        pending.outsideWrites().add(object);
-        changedOutside();
+        if (!isCatchingUp()) {
+            pending.outsideWrites().add(object);
+            changedOutside();
+        }
+    }
+
+    private boolean isCatchingUp() {
+        return foreign != null && foreign.isAppliedByThisThread();
     }
 
     @Override
     public boolean written(Object collection, @Nullable Object key) {
+        if (isCatchingUp()) {
+            return true;
+        }
         boolean added = pending.outsideWrites().add(collection, key);
         if (added) {
             changedOutside();
@@ -356,6 +369,9 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         GraphEncoding encoding = record.encoding();
         pending.committed(encoding.written());
+        if (foreign != null) {
+            foreign.appended(record);
+        }
         encoding.logged();
         if (!encoding.isReusable()) {
             reusable = null;
@@ -475,6 +491,9 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         ChangedParts taken = pending.takeForFile();
         table.forgetReferred();
         volume.reset();
+        if (foreign != null) {
+            foreign.fileBegun();
+        }
         return taken;
     }
 
@@ -552,6 +571,21 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         verifications.verifyFile(VERIFIED_BYTES, pending.foundOutside);
         return true;
+    }
+
+    // ---- other processes
+
+    /**
+     * Returns the means to apply the records of other processes.
+     *
+     * @param independent the classes whose unsaved fields do not depend on the state
+     */
+    public ForeignChanges foreign(Set<Class<?>> independent) {
+        assert object().isLocked();
+        if (foreign == null) {
+            foreign = new ForeignChanges(this, verifications, independent);
+        }
+        return foreign;
     }
 
     // ---- replicas

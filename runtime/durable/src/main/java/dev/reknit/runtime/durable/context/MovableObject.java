@@ -7,9 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object of a shared store that every process has a copy of. A call locks its row in the database, and reloads it if
- * another process has changed it. Getters take no lock: they compare the version, and <i>pin</i> the object against a
- * reload. Thread-safe.
+ * An object of a shared store that every process has a copy of. A call locks its row in the database, and catches up if
+ * another process has changed it. Getters take no lock: they compare the version. Thread-safe.
  */
 public interface MovableObject extends Residence {
     @Override
@@ -45,12 +44,18 @@ public interface MovableObject extends Residence {
     /** As {@link #whileLocked}, in a transaction of its own unless this thread has the lock already. */
     <T> T locked(Supplier<T> task);
 
-    /** Brings the object up to date, and keeps it from being reloaded until {@link #unpin}. */
-    void acquireAndPin();
+    /** The body of a method that only reads fields, and may therefore be repeated. */
+    @FunctionalInterface
+    interface Getter {
+        @Nullable
+        Object get(Object object) throws Throwable;
+    }
 
-    void unpin();
+    /** Runs a getter on a committed state that includes every call that has returned in any process. */
+    @Nullable
+    Object read(Getter getter) throws Throwable;
 
-    /** Returns whether this thread is within a call on the object, or has pinned it. */
+    /** Returns whether this thread is within a call on the object, or within one of its getters. */
     boolean isUsedByThisThread();
 
     /**

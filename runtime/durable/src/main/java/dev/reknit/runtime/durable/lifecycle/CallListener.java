@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.commit.CallJournal;
@@ -217,6 +218,14 @@ final class CallListener implements JournalOwner, CommitTarget {
     @Override
     public boolean isChanged(UndoLog log, int from) {
         return !WrittenObjects.since(log, from).isEmpty();
+    }
+
+    @Override
+    public boolean isStateChanged(UndoLog log, int from) {
+        UnsavedState state = calls.unsaved();
+        boolean mayHaveNewParts = state.pending().mayHaveNewParts();
+        return WrittenObjects.since(log, from).stream()
+                .anyMatch(each -> state.table().isKnown(each) || (mayHaveNewParts && state.has(each)));
     }
 
     @Override

@@ -85,7 +85,14 @@ final class ConstructedState {
         recovered = null;
     }
 
-    synchronized void restore() {
+    void restore() {
+        resetUnsavedFields();
+        if (image != null) {
+            image.fill(self);
+        }
+    }
+
+    synchronized void resetUnsavedFields() {
         factoryReturned();
         try {
             for (int i = 0; i < initial.length; i++) {
@@ -93,9 +100,6 @@ final class ConstructedState {
             }
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
-        }
-        if (image != null) {
-            image.fill(self);
         }
     }
 

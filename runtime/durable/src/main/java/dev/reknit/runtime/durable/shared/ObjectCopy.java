@@ -1,16 +1,22 @@
 package dev.reknit.runtime.durable.shared;
 
+import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
+import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
+import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
@@ -21,7 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory state of a {@link SharedObject}, and the image that it was recovered from. A reload keeps the Java
+ * The in-memory state of a {@link SharedObject}, and the image that it was recovered from. The copy <i>catches up</i>
+ * by applying the redo records of other processes. If that is not possible it is <i>reloaded</i>, which keeps the Java
  * object, and recovers it under a new {@link DurableObject}.
  *
  * <p>{@code Checkpoints.get} returns a cached object without querying the database, so a reload may find that the
@@ -31,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may read this copy. Changes need the object's lock.
  */
 final class ObjectCopy {
+    /** The classes whose unsaved fields do not depend on the state. */
+    private static final Set<Class<?>> INDEPENDENT = Set.of(Outbox.class);
+
     private final SharedHome home;
     private final Object self;
     private final ObjectExtension extension;
@@ -39,6 +49,9 @@ final class ObjectCopy {
 
     /** The value that {@link #requests} had before the latest SQL statement that found the state up to date. */
     private final AtomicLong confirmedRequests = new AtomicLong();
+
+    private final AtomicLong changes = new AtomicLong();
+    private volatile boolean updating;
 
     private volatile DurableObject durable;
     private volatile Image image;
@@ -67,11 +80,105 @@ final class ObjectCopy {
         durable.context().extend(extension);
     }
 
-    /** Replaces the state. If that fails, the next use of the object tries again. */
-    void reload(Image next) {
-        try (Environment.Binding here = home.environment().bind()) {
-            UndoLog.apart(() -> replace(next));
+    // ---- changes
+
+    /** Returns a counter that rises whenever the state is opened to changes, and again when those are committed. */
+    long changes() {
+        return changes.get();
+    }
+
+    /** Returns whether the state may be incomplete or uncommitted at a value of {@link #changes}. */
+    static boolean isOpen(long changes) {
+        return (changes & 1) != 0;
+    }
+
+    void beginChanges() {
+        long now = changes.incrementAndGet();
+        assert isOpen(now);
+    }
+
+    void endChanges() {
+        changes.incrementAndGet();
+    }
+
+    boolean isUpdating() {
+        return updating;
+    }
+
+    /**
+     * Brings the state to a version. If that fails, the next use of the object tries again.
+     *
+     * @return false if the version is not {@linkplain Version#isReadable readable}
+     */
+    boolean update(Version version) {
+        if (!version.isReadable()) {
+            return false;
         }
+        updating = true;
+        beginChanges();
+        try (Environment.Binding here = home.environment().bind()) {
+            UndoLog.apart(() -> {
+                if (!catchUp(version)) {
+                    replace(version.open());
+                }
+            });
+            return true;
+        } finally {
+            endChanges();
+            updating = false;
+        }
+    }
+
+    /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
+    private boolean catchUp(Version version) {
+        if (image.isDiscarded()
+                || !durable.context().isReady()
+                || durable.log().last() == 0
+                || !durable.unsaved().foreign(INDEPENDENT).canApply()) {
+            return false;
+        }
+        boolean isIntact = false;
+        try {
+            if (!version.advance(image, JournalRecord.reader(this::apply))) {
+                isIntact = true;
+                return false;
+            }
+            pristine = false;
+            wasSaved = true;
+            isIntact = version.hasDeclarations(declarations());
+        } catch (RuntimeException declined) {
+            // Recovery reads the same records, and reports the failure if they are at fault.
+            pristine = false;
+            wasSaved = true;
+        } finally {
+            if (!isIntact) {
+                image.discard();
+            }
+        }
+        if (isIntact) {
+            constructed.resetUnsavedFields();
+            extension.recovered(true);
+        }
+        return isIntact;
+    }
+
+    private void apply(JournalRecord record) {
+        long number = durable.log().number();
+        if (record instanceof JournalRecord.Commit redo
+                && redo.commit().sections().size() == 1
+                && redo.commit().sections().get(0).object() == number) {
+            durable.unsaved()
+                    .foreign(INDEPENDENT)
+                    .apply(record.position(), redo.commit().sections().get(0));
+        } else if (!(record instanceof JournalRecord.Declared declared && declared.object() == number)) {
+            throw new StateReadException("Only a recovery can read the record at position " + record.position());
+        }
+        durable.store().index().read(record);
+    }
+
+    /** Returns a hash of the field types of the state's classes. */
+    int declarations() {
+        return durable.unsaved().foreign(INDEPENDENT).declarations();
     }
 
     private void replace(Image next) {
@@ -141,6 +248,44 @@ final class ObjectCopy {
         }
         Object fresh = home.constructDetached(durable.identity(), () -> known.apply(Objects.requireNonNull(key)));
         return StateImage.of(fresh, durable.context().types());
+    }
+
+    /** Creates a second instance with the state of an image, which is only for reading. Needs no lock. */
+    Object instantiate(Image state) {
+        Function<Object, ?> known = factory;
+        DurableObject live = durable;
+        if (known == null) {
+            throw new LockTimeoutException(live + " is held by the call that has loaded it. Try again");
+        }
+        Object[] created = new Object[1];
+        try (Environment.Binding here = home.environment().bind()) {
+            UndoLog.apart(() -> {
+                created[0] = home.constructDetached(live.identity(), () -> known.apply(Objects.requireNonNull(key)));
+                DurableStore store = home.open(live.type(), live.identity(), state);
+                load(home.assemble(new NewObject(created[0], live.type(), live.identity()), store), created[0]);
+            });
+        }
+        return created[0];
+    }
+
+    /** Recovers an instance without starting to track it or to deliver its messages, and closes it. */
+    private static void load(DurableObject reader, Object instance) {
+        reader.lock().lock();
+        try {
+            reader.listen(reader.store()
+                    .contents()
+                    .resolver()
+                    .begin(reader.identity(), reader.type().formerNames()));
+            Recovery recovery = new Recovery(reader.calls(), instance);
+            recovery.load();
+            var unused = recovery.replay();
+            if (isSaved(reader)) {
+                Settling.recovered(instance);
+            }
+        } finally {
+            reader.end("it is a copy for reading. Change the object that Checkpoints.get returns");
+            reader.lock().unlock();
+        }
     }
 
     /**

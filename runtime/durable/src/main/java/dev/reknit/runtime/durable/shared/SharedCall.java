@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.state.Residence;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,9 @@ final class SharedCall implements Residence.Completion {
         private final Transaction transaction;
         private final List<Locked> objects = new ArrayList<>(2);
 
+        /** The objects whose rows were locked together, before the objects themselves. */
+        private List<SharedObject> reserved = List.of();
+
         /** Whether the transaction has been asked to write or commit the images. */
         private boolean isSent;
 
@@ -104,6 +108,12 @@ final class SharedCall implements Residence.Completion {
             return transaction;
         }
 
+        void reserved(List<SharedObject> more) {
+            reserved = reserved.isEmpty()
+                    ? more
+                    : Stream.concat(reserved.stream(), more.stream()).toList();
+        }
+
         /** Adds an object that is up to date with its locked row. */
         void add(SharedObject object, Version version, Image image) {
             transaction.add(version, image);
@@ -117,7 +127,8 @@ final class SharedCall implements Residence.Completion {
         void send() {
             if (!isSent) {
                 isSent = true;
-                objects.forEach(each -> each.image.setWaiting(each.object.outboxesWithMessages()));
+                objects.forEach(each -> each.image.describe(
+                        each.object.outboxesWithMessages(), each.object.copy().declarations()));
                 if (transaction.outer() != null) {
                     transaction.write();
                 } else {
@@ -155,6 +166,7 @@ final class SharedCall implements Residence.Completion {
          */
         private void close() {
             try {
+                reserved.forEach(SharedObject::endReservation);
                 for (Locked each : objects) {
                     if (!isCommitted
                             && (isSent

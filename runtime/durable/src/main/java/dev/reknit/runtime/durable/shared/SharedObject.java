@@ -21,12 +21,15 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Nanos;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +37,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +47,10 @@ import org.jspecify.annotations.Nullable;
  * This process's copy of an object that {@code Checkpoints.get} has loaded from a shared store.
  *
  * <p>Every call waits for the same things in the same order: a connection, the object's row, and its Java lock. If the
- * row has another version than the copy, the {@link ObjectCopy} is reloaded in place. The {@link SharedCall} commits
+ * row has another version than the copy, the {@link ObjectCopy} catches up in place. The {@link SharedCall} commits
  * and unlocks. Checkpoints and deliveries write in the same way, so nothing reaches the database without the row lock.
  *
- * <p>A getter reads the version without a lock, and takes the Java lock only to reload. Thread-safe.
+ * <p>Getters and read-only calls lock no row; they are {@link CommittedReads}. Thread-safe.
  */
 final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests, SharedOutboxes {
     private static final Executor BACKGROUND = IoThread.pool("reknit-shared-checkpoints", 4);
@@ -58,8 +63,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     private final Identity identity;
     private final Object self;
     private final InstanceLock lock;
-    private final Pins pins = new Pins();
     private final ObjectCopy copy;
+    private final CommittedReads reads;
 
     /** Lets one call at a time queue for the row, so that a busy object does not occupy all connections. */
     private final Semaphore queue = new Semaphore(1, true);
@@ -71,6 +76,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     private SharedCall.@Nullable Rows rows;
 
+    /** The thread whose call has {@linkplain #reserve reserved} the row, and may not have the lock yet. */
+    private final AtomicReference<@Nullable Thread> reserver = new AtomicReference<>();
+
     SharedObject(SharedHome home, VersionedStore store, Subject subject, DurableObject durable, Image image) {
         this.home = home;
         this.store = store;
@@ -79,6 +87,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         this.self = Objects.requireNonNull(durable.object());
         this.lock = durable.lock();
         this.copy = new ObjectCopy(home, durable, image, this);
+        this.reads = new CommittedReads(store, subject, this, self, copy);
         lock.residence(this);
     }
 
@@ -94,33 +103,75 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     private void enter(SharedCall call, long limitNanos, Runnable takeLock) {
-        Pins.suspendedFor(() -> {
-            long requests = copy.requests();
-            Version version = lockRow(call, limitNanos);
-            takeLock.run();
-            update(version, requests);
-            if (!copy.hasEnded()) {
-                SharedCall.Rows own = call.in(store);
-                own.add(this, version, copy.image());
-                rows = own;
-                holder = Thread.currentThread();
-            }
-        });
+        long requests = copy.requests();
+        Version version = awaitRows(
+                call,
+                List.of(this),
+                limitNanos,
+                left -> call.in(store).transaction().lock(subject, copy.image(), left));
+        takeLock.run();
+        if (!copy.hasEnded() && !version.isIn(copy.image())) {
+            boolean isUpdated = copy.update(version);
+            assert isUpdated : "a locked version is readable";
+        }
+        copy.confirmed(requests);
+        if (!copy.hasEnded()) {
+            SharedCall.Rows own = call.in(store);
+            own.add(this, version, copy.image());
+            rows = own;
+            holder = Thread.currentThread();
+            copy.beginChanges();
+        }
     }
 
-    /** Locks the object's row. The waiter lets a thread detect a deadlock that also involves locks of this process. */
-    private Version lockRow(SharedCall call, long limitNanos) {
+    @Override
+    public int reserve(List<Residence> objects, long limitNanos) {
+        List<SharedObject> together = new ArrayList<>(objects.size());
+        List<Subject> subjects = new ArrayList<>(objects.size());
+        List<Image> images = new ArrayList<>(objects.size());
+        for (Residence each : objects) {
+            if (!(each instanceof SharedObject shared && shared.store == store && !shared.copy.hasEnded())) {
+                break;
+            }
+            together.add(shared);
+            subjects.add(shared.subject);
+            images.add(shared.copy.image());
+        }
+        if (together.size() < 2) {
+            return 1;
+        }
+
+        SharedCall call = SharedCall.ofThread();
+        if (awaitRows(
+                call, together, limitNanos, left -> call.in(store).transaction().reserve(subjects, images, left))) {
+            call.in(store).reserved(together);
+            together.forEach(each -> each.reserver.set(Thread.currentThread()));
+        }
+        return together.size();
+    }
+
+    void endReservation() {
+        reserver.compareAndSet(Thread.currentThread(), null);
+    }
+
+    /**
+     * Locks the rows of some objects, the first of which is this one. The waiter lets a thread detect a deadlock that
+     * also involves locks of this process.
+     *
+     * @param locking receives the remaining time
+     */
+    private <T> T awaitRows(SharedCall call, List<SharedObject> objects, long limitNanos, LongFunction<T> locking) {
         long began = System.nanoTime();
         boolean queues = call.holdsNothing();
-        try (Waiter waiter = Waiter.begin(() -> holder, () -> "waits for " + identity)) {
+        Thread waiting = Thread.currentThread();
+        try (Waiter waiter = Waiter.begin(() -> firstHolder(objects, waiting), () -> "waits for " + identity)) {
             if (queues && !Semaphores.await(queue, limitNanos)) {
                 throw new LockTimeoutException("A call has waited " + Nanos.text(limitNanos) + " for " + identity
                         + ", behind other calls of this process. The call is rejected. Retry it, or raise"
                         + " @Atomic(lockTimeout) for an atomic method and reknit.store.<name>.timeout for others");
             }
             try {
-                long left = Math.max(0, limitNanos - (System.nanoTime() - began));
-                return call.in(store).transaction().lock(subject, copy.image(), left);
+                return locking.apply(Math.max(0, limitNanos - (System.nanoTime() - began)));
             } finally {
                 if (queues) {
                     queue.release();
@@ -129,16 +180,15 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
-    /** Reloads the copy unless it has the given version. The caller holds the lock. */
-    private void update(Version version, long requests) {
-        if (!copy.hasEnded() && !version.isIn(copy.image())) {
-            if (!pins.exclusively(store.timeoutNanos(), () -> copy.reload(version.open()))) {
-                throw new LockTimeoutException(
-                        identity + " has to be reloaded, but a method that only reads it has been" + " running for "
-                                + Nanos.text(store.timeoutNanos()) + ". Try again when that has returned");
+    private static @Nullable Thread firstHolder(List<SharedObject> objects, Thread waiting) {
+        for (SharedObject each : objects) {
+            Thread holds = each.holder;
+            holds = holds != null ? holds : each.reserver.get();
+            if (holds != null && holds != waiting) {
+                return holds;
             }
         }
-        copy.confirmed(requests);
+        return null;
     }
 
     @Override
@@ -150,12 +200,19 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     void unlock() {
         rows = null;
         holder = null;
+        reads.forgetSnapshot();
+        copy.endChanges();
         lock.unlock();
     }
 
     @Override
     public int rank() {
         return 31 * identity.name().hashCode() + Objects.hashCode(identity.key());
+    }
+
+    @Override
+    public String tieBreaker() {
+        return identity.toString();
     }
 
     @Override
@@ -191,12 +248,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     private void awaitLock() {
         if (!lock.await()) {
-            throw stillHeld();
+            throw new LockTimeoutException(identity + " is still held by another thread. Try again");
         }
-    }
-
-    private LockTimeoutException stillHeld() {
-        return new LockTimeoutException(identity + " has to be reloaded, but another thread still holds it. Try again");
     }
 
     boolean hasUnlogged() {
@@ -213,27 +266,18 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     // ---- reads
 
     @Override
-    public void acquireAndPin() {
-        while (true) {
-            Version version = refresh();
-            while (!pins.tryPin()) {
-                Pins.suspendedFor(pins::awaitReload);
-            }
-            if (version == null || version.isIn(copy.image()) || copy.hasEnded()) {
-                return;
-            }
-            pins.unpin();
-        }
-    }
-
-    @Override
-    public void unpin() {
-        pins.unpin();
+    public @Nullable Object read(Getter getter) throws Throwable {
+        return reads.read(getter);
     }
 
     @Override
     public boolean isUsedByThisThread() {
-        return lock.isHeldByCurrentThread() || pins.isPinnedByThisThread();
+        return lock.isHeldByCurrentThread() || reads.isRunningOnThisThread();
+    }
+
+    @Override
+    public void enterToRead(Runnable takeLock) {
+        reads.enter(takeLock);
     }
 
     @Override
@@ -241,58 +285,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         if (lock.isHeldByCurrentThread()) {
             return read.get();
         }
-        while (true) {
-            Version version = refresh();
-            awaitLock();
-            try {
-                if (version == null || version.isIn(copy.image()) || copy.hasEnded()) {
-                    return read.get();
-                }
-            } finally {
-                lock.unlock();
-            }
-        }
-    }
-
-    /**
-     * Reads the object's version, and reloads the object if necessary. The caller compares the returned version with
-     * the copy again once no reload can interfere.
-     *
-     * @return null if the object was closed permanently, or its first recovery has failed
-     */
-    private @Nullable Version refresh() {
-        if (copy.hasEnded()) {
-            return null;
-        }
-        long requests = copy.requests();
-        Image known = copy.image();
-        Version version = store.read(subject, known, SharedCall.running(store));
-        if (version.isIn(copy.image())) {
-            copy.confirmed(requests);
-        } else if (!version.isReadable()) {
-            locked(() -> true); // The large files must not change while they are read.
-        } else {
-            Pins.suspendedFor(() -> reloadUnlessReplaced(known, version, requests));
-        }
-        return version;
-    }
-
-    /**
-     * Reloads the object, unless its image is replaced while this thread waits for the lock. A call that holds the lock
-     * reloads the object itself, and may then wait for this thread, so waiting only for the lock could deadlock.
-     */
-    private void reloadUnlessReplaced(Image known, Version version, long requests) {
-        if (!Pins.await(() -> copy.image() != known || lock.tryLock(), store.timeoutNanos())) {
-            throw stillHeld();
-        }
-        if (lock.isHeldByCurrentThread()) {
-            try {
-                if (copy.image() == known) {
-                    update(version, requests);
-                }
-            } finally {
-                lock.unlock();
-            }
+        reads.enter(this::awaitLock);
+        try {
+            return read.get();
+        } finally {
+            lock.unlock();
         }
     }
 

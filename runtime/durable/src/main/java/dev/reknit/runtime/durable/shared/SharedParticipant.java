@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * each stages an ordinary commit record. Only a transaction in another database needs two phases: the objects commit
  * prepared records, and any process that loads them asks that database for the outcome. Used by the thread of the unit.
  */
-final class SharedParticipant implements Participant {
+final class SharedParticipant implements RowParticipant {
     private final SharedObject object;
     private final SharedCall.Rows rows;
     private final StagedParticipant journal;
@@ -35,6 +35,16 @@ final class SharedParticipant implements Participant {
     @Override
     public String name() {
         return journal.name();
+    }
+
+    @Override
+    public boolean isWrittenIn(OuterTransaction transaction) {
+        return rows.transaction().outer() == transaction;
+    }
+
+    @Override
+    public boolean hasCommitted() {
+        return rows.transaction().hasCommitted();
     }
 
     private boolean isBeside(Participant other) {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.shared;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A shared store whose database arbitrates between processes. No process owns an object between calls: each process has
  * an {@link Image} of it, a call locks the object's row, and a read compares the row's version with that of the image.
+ * Either fetches only the bytes that the image lacks.
  *
  * <p>All methods throw a {@link StoreException} if the database stays unavailable, or if another process has
  * constructed the object with {@code new} and still owns it. Thread-safe, except for {@link Transaction}.
@@ -72,6 +74,18 @@ public interface VersionedStore extends SharedStore {
 
         /** Opens the files of this state. */
         Image open();
+
+        /**
+         * Moves an image to this version, if they differ only by journal records. If this method throws, the image
+         * must be discarded.
+         *
+         * @param reader receives those records
+         * @return false if the image is unchanged
+         */
+        boolean advance(Image image, RecordReader reader);
+
+        /** Returns whether the last commit had the given {@linkplain Image#describe declarations}. */
+        boolean hasDeclarations(int declarations);
     }
 
     /** The files of an object at one version. Writes stay in memory until a {@link Transaction} commits them. */
@@ -81,8 +95,13 @@ public interface VersionedStore extends SharedStore {
         /** Notes that the object is recovered, and which of its outboxes have messages. */
         void recovered(Set<String> outboxes);
 
-        /** Sets the outboxes that have messages, for the next commit. */
-        void setWaiting(Set<String> outboxes);
+        /**
+         * Describes the object for the next commit.
+         *
+         * @param outboxes those that have messages
+         * @param declarations a hash of the field types of its classes
+         */
+        void describe(Set<String> outboxes, int declarations);
 
         /** Returns a number that rises with each write. */
         long writes();
@@ -104,6 +123,12 @@ public interface VersionedStore extends SharedStore {
          */
         Version lock(Subject object, @Nullable Image known, long limitNanos);
 
+        /**
+         * Locks the rows of several objects by one statement, in the given order, so that {@link #lock} needs no
+         * statement for them. Returns false if that is not possible. Throws as {@link #lock} does.
+         */
+        boolean reserve(List<Subject> objects, List<Image> known, long limitNanos);
+
         /** Adds the image of a locked version, whose writes this transaction commits. */
         void add(Version locked, Image image);
 
@@ -121,6 +146,14 @@ public interface VersionedStore extends SharedStore {
          * Writes the images in the {@link #outer} transaction. They are discarded unless {@link #committed} follows.
          */
         void write();
+
+        /**
+         * Finds out whether the {@link #outer} transaction has committed the writes, after its commit got no answer.
+         * Uses another connection, and waits until that transaction has ended.
+         *
+         * @throws StoreException if the outcome remains unknown
+         */
+        boolean hasCommitted();
 
         /** Notes that the {@link #outer} transaction has committed. */
         void committed();

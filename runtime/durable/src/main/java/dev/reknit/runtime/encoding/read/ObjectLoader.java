@@ -433,7 +433,7 @@ public final class ObjectLoader implements ReadContext {
         }
     }
 
-    private void finish() {
+    void finish() {
         finals.finish();
         drain();
         late.fillAll();
@@ -652,6 +652,27 @@ public final class ObjectLoader implements ReadContext {
         slots.objects[slot] = there;
         given.set(slot);
         underWay.set(slot);
+    }
+
+    /** Binds a slot to a complete object of a live graph, to which a {@link GraphPatch} is applied. */
+    void bindLive(int slot, Object live) {
+        bindGiven(slot, live);
+        settled.set(slot);
+    }
+
+    /** Queues a {@linkplain #bindLive live} object to receive the non-final fields and the contents of its record. */
+    void update(int slot) {
+        Object live = Objects.requireNonNull(slots.objects[slot]);
+        Serializer serializer = formNow(slot, live);
+        serializer.clear(live);
+        StateReader.Place place = enter(slot, -1);
+        reader.begin(stored.typeOf(slot));
+        if (live instanceof Saveable) {
+            reader.skipFinalFields();
+        } else {
+            serializer.refill(live, reader);
+        }
+        loadLater(slot, place);
     }
 
     /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */

@@ -12,7 +12,7 @@ public final class EditEntries {
      * The first byte of an entry that declares the revision of the collection that was written whole just before the
      * entry.
      */
-    static final byte REVISION = 3;
+    public static final byte REVISION = 3;
 
     /** The first byte of changes by key that readers match by the bytes of the keys alone. */
     public static final byte STORED_KEYS = 4;

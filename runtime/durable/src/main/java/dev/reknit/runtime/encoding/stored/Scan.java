@@ -143,6 +143,9 @@ public final class Scan {
 
     /** Reports all objects that an object refers to in its fields, its contents and their changes. */
     public void object(StoredGraph graph, int slot, LongConsumer numbers) {
+        if (graph.isExternal(slot)) {
+            return;
+        }
         StoredClass type = graph.typeOf(slot);
         ByteInput in = graph.input(slot);
         in.at = graph.slots().starts[slot];

@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,10 @@ public final class StoredGraph {
     private final Slots slots = new Slots();
     private final Scan scan = new Scan(this::stored);
     private @Nullable Observer observer;
+
+    /** Creates the slot of an object that has no record here; null if all objects must have one. */
+    private @Nullable LongToIntFunction missing;
+
     private long size;
     private boolean hasEdits;
 
@@ -267,6 +272,16 @@ public final class StoredGraph {
         observer = changes;
     }
 
+    /** Sets the function that creates the slot of a referenced object without a record. */
+    public void onMissing(LongToIntFunction slotOf) {
+        missing = slotOf;
+    }
+
+    /** Returns whether a slot was created {@link #onMissing} a record. */
+    boolean isExternal(int slot) {
+        return missing != null && slots.classes[slot] == 0;
+    }
+
     public boolean hasEdits() {
         return hasEdits;
     }
@@ -365,7 +380,10 @@ public final class StoredGraph {
     public int slot(long number) {
         int slot = slots.find(number);
         if (slot < 0) {
-            throw damaged("a reference to object " + number + ", which is not there");
+            if (missing == null) {
+                throw damaged("a reference to object " + number + ", which is not there");
+            }
+            slot = missing.applyAsInt(number);
         }
         resolve(slot);
         return slot;

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link History} of each large object of one graph. Refers to no live object. Guarded by the graph's lock. */
@@ -37,6 +38,9 @@ public final class EditHistories {
 
     /** The histories from before {@link #setAside}. */
     private Map<Key, History> previous = Map.of();
+
+    /** The revisions that readers have counted for collections, as of the last recovery or {@link ForeignEdits}. */
+    private Map<Long, Integer> counted = Map.of();
 
     private @Nullable FieldValues values;
     private long encodings;
@@ -111,7 +115,19 @@ public final class EditHistories {
     public void setAside() {
         previous = byNumber;
         byNumber = new HashMap<>();
+        counted = Map.of();
         binaryBytes = 0;
+    }
+
+    void counted(long number, int revision) {
+        if (counted.isEmpty()) {
+            counted = new HashMap<>();
+        }
+        counted.put(number, revision);
+    }
+
+    boolean isCounted(long number, int revision) {
+        return Objects.equals(counted.get(number), revision);
     }
 
     @Nullable
@@ -161,6 +177,10 @@ public final class EditHistories {
         for (int slot = 0; slot < stored.slots().count(); slot++) {
             Object object = stored.slots().objects[slot];
             long length = object == null ? 0 : stored.bodyLength(slot);
+            Integer revision = object == null ? null : stored.revision(slot);
+            if (revision != null) {
+                counted(stored.slots().number(slot), revision);
+            }
             if (object == null || length < MIN_UNCHANGED_BYTES || length > EditHistory.MAX_BYTES) {
                 continue;
             }

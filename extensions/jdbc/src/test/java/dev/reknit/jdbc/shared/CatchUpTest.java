@@ -1,0 +1,197 @@
+package dev.reknit.jdbc.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.jdbc.TestDatabase;
+import dev.reknit.jdbc.Wallet;
+import dev.reknit.jdbc.Warehouse;
+import dev.reknit.jdbc.Warehouse.Part;
+import dev.reknit.jdbc.WovenClasses;
+import dev.reknit.jdbc.woven.Depot;
+import dev.reknit.runtime.durable.Checkpoints;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** A process applies the changes of other processes to its live object. The model is the same class, unwoven. */
+@Timeout(300)
+public class CatchUpTest {
+    private final DataSource database = newDatabase();
+    private final SharedNode one = new SharedNode(database);
+    private final SharedNode other = new SharedNode(database);
+    private final Warehouse model = new Depot("model");
+
+    protected DataSource newDatabase() {
+        return TestDatabase.emptyInMemory();
+    }
+
+    @AfterEach
+    void close() {
+        one.close();
+        other.close();
+    }
+
+    private void change(SharedNode node, Part part, long seed) {
+        node.warehouse("north").change(part, seed);
+        model.change(part, seed);
+    }
+
+    private void assertStoredStateIsTheModel() {
+        try (SharedNode fresh = new SharedNode(database)) {
+            assertThat(fresh.warehouse("north").contents()).isEqualTo(model.contents());
+        }
+        assertThat(one.warnings()).isEmpty();
+        assertThat(other.warnings()).isEmpty();
+    }
+
+    /** A reload would also give the right contents, but would replace the marker. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "KEYED_BY_OBJECT")
+    void changesInTurn_areAppliedInPlace(Part part) {
+        one.warehouse("north").atomically(() -> {
+            for (int seed = 100; seed < 140; seed++) {
+                change(one, part == Part.LIST_ELEMENT ? Part.LIST : part, seed);
+            }
+        });
+        Object here = one.warehouse("north").marker();
+        Object there = other.warehouse("north").marker();
+
+        for (int seed = 0; seed < 12; seed++) {
+            change(seed % 3 == 0 ? one : other, part, seed);
+            assertThat((seed % 3 == 0 ? other : one).warehouse("north").contents())
+                    .isEqualTo(model.contents());
+        }
+
+        assertThat(one.warehouse("north").marker()).isSameAs(here);
+        assertThat(other.warehouse("north").marker()).isSameAs(there);
+        assertStoredStateIsTheModel();
+    }
+
+    @Test
+    void processThatOnlyReads_followsTheEditsOfAWriter_acrossSegments() {
+        for (int seed = 0; seed < 40; seed++) {
+            change(one, Part.NESTED_LIST, -seed * 1_000L);
+        }
+        Checkpoints.checkpoint(one.warehouse("north"));
+        Object marker = other.warehouse("north").marker();
+
+        for (int seed = 0; seed < 70; seed++) {
+            change(one, Part.NESTED_LIST, seed);
+            assertThat(other.warehouse("north").marker()).isSameAs(marker);
+        }
+        assertThat(other.warehouse("north").contents()).isEqualTo(model.contents());
+    }
+
+    @Test
+    void queryThatIsNotDeclaredReadOnly_doesNotCauseAReload() {
+        Stream.of(Part.RECORDS, Part.MAP, Part.BYTES).forEach(each -> change(one, each, 1));
+        Object marker = other.warehouse("north").marker();
+        for (int seed = 0; seed < 4; seed++) {
+            change(one, Part.RECORDS, seed);
+            assertThat(one.warehouse("north").contentsWithLock()).isEqualTo(model.contents());
+            assertThat(other.warehouse("north").contentsWithLock()).isEqualTo(model.contents());
+        }
+        assertThat(other.warehouse("north").marker()).isSameAs(marker);
+    }
+
+    @Test
+    void arrayThatAGetterHasReturned_isNotMistakenForALocalChange() {
+        change(one, Part.BYTES, 0);
+        byte[] bytes = other.warehouse("north").bytes();
+        for (int seed = 1; seed < 10; seed++) {
+            change(seed % 2 == 0 ? other : one, Part.BYTES, seed);
+            assertThat(other.warehouse("north").bytes()).isSameAs(bytes).isEqualTo(model.bytes());
+        }
+        assertStoredStateIsTheModel();
+    }
+
+    @Test
+    void partWithAnUnsavedField_isNeverLeftWithAValueOfTheOldState() {
+        Class<?> type = WovenClasses.load("DerivedWallet");
+        Wallet here = one.get(type, "ann");
+        for (int size = 1; size <= 3; size++) {
+            other.get(type, "ann").add(1);
+            assertThat(here.size()).isEqualTo(size);
+        }
+    }
+
+    /** The lowest bits of the stamp stand for the type arguments of the writer's classes. */
+    @Test
+    void commitOfClassesWithOtherDeclarations_causesAReload() {
+        change(one, Part.FIELD, 0);
+        Object marker = other.warehouse("north").marker();
+        change(one, Part.FIELD, 1);
+        new JdbcTemplate(database).update("update reknit_object set since = since + 1 - 2 * abs(mod(since, 2))");
+
+        assertThat(other.warehouse("north").marker()).isNotSameAs(marker);
+        assertStoredStateIsTheModel();
+    }
+
+    @Test
+    void commitsThatFollowALostOne_areNotAppliedToIt() {
+        JdbcTemplate sql = new JdbcTemplate(database);
+        change(one, Part.FIELD, 0);
+        List<Long> before = sql.queryForObject(
+                "select version, since from reknit_object", (row, any) -> List.of(row.getLong(1), row.getLong(2)));
+        one.warehouse("north").change(Part.NESTED_FIELD, 1);
+        sql.update("delete from reknit_piece where number > ?", before.get(0));
+        sql.update("update reknit_object set version = ?, since = ?", before.toArray());
+
+        change(other, Part.NESTED_FIELD, 2);
+        change(other, Part.FIELD, 3);
+        assertThat(one.warehouse("north").contents()).isEqualTo(model.contents());
+    }
+
+    @Test
+    @Tag("integration")
+    void randomCallsOfThreeProcesses_leaveEachWithTheStateOfTheModel() {
+        long seed = Long.getLong("reknit.seed", System.nanoTime());
+        System.out.println("Seed " + seed);
+        Random random = new Random(seed);
+        try (SharedNode third = new SharedNode(database)) {
+            List<SharedNode> nodes = List.of(one, other, third);
+            for (int step = 0; step < (Boolean.getBoolean("reknit.slow") ? 20_000 : 1_500); step++) {
+                SharedNode node = nodes.get(random.nextInt(nodes.size()));
+                step(node, random);
+                if (random.nextInt(4) == 0) {
+                    assertThat(node.warehouse("north").contents())
+                            .as("seed %d, step %d", seed, step)
+                            .isEqualTo(model.contents());
+                }
+            }
+            assertThat(third.warnings()).isEmpty();
+        }
+        assertStoredStateIsTheModel();
+    }
+
+    private void step(SharedNode node, Random random) {
+        Warehouse warehouse = node.warehouse("north");
+        switch (random.nextInt(100)) {
+            case 0 -> Checkpoints.checkpoint(warehouse);
+            case 1 -> Checkpoints.release(warehouse);
+            case 2, 3, 4, 5, 6 ->
+                assertThatThrownBy(() -> warehouse.fail(part(random), random.nextLong()))
+                        .isInstanceOf(ArithmeticException.class);
+            case 7, 8, 9, 10, 11, 12, 13, 14, 15, 16 ->
+                warehouse.atomically(() -> {
+                    for (int i = random.nextInt(8); i >= 0; i--) {
+                        change(node, part(random), random.nextLong());
+                    }
+                });
+            default -> change(node, part(random), random.nextLong());
+        }
+    }
+
+    private static Part part(Random random) {
+        return Part.values()[random.nextInt(Part.values().length)];
+    }
+}

@@ -1,0 +1,237 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.LockTimeoutException;
+import dev.reknit.runtime.durable.context.MovableObject;
+import dev.reknit.runtime.durable.context.MovableObject.Getter;
+import dev.reknit.runtime.durable.shared.VersionedStore.Image;
+import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
+import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.time.Nanos;
+import java.lang.invoke.VarHandle;
+import java.lang.ref.SoftReference;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the committed state of a {@link SharedObject} without locking its row.
+ *
+ * <p>A getter holds no lock at all. It compares the version, runs, and is repeated if the object was {@linkplain
+ * ObjectCopy#changes open to changes} meanwhile, as with a sequence lock. It waits briefly for a call of this process,
+ * which has uncommitted changes in the object. That call may in turn be waiting for the getter's thread, so the getter
+ * then reads a <i>snapshot</i>: a second instance with the committed state. Getters therefore cause no deadlock.
+ *
+ * <p>Thread-safe.
+ */
+final class CommittedReads {
+    /** Long enough for a typical call to commit. It affects only the cost of a getter, not its result. */
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final int MAX_REPEATS = 3;
+
+    /** The instance on which this thread is running a getter. */
+    private static final ThreadLocal<@Nullable Object> READING = new ThreadLocal<>();
+
+    private final VersionedStore store;
+    private final Subject subject;
+    private final MovableObject owner;
+    private final Object self;
+    private final ObjectCopy copy;
+    private final InstanceLock lock;
+
+    /** Held while a snapshot is created, so that concurrent getters share it. */
+    private final ReentrantLock creating = new ReentrantLock();
+
+    private volatile @Nullable SoftReference<Snapshot> snapshot;
+
+    private record Snapshot(Object object, Image image) {}
+
+    /** A version, with the condition of the copy before the version was read. */
+    private record Seen(Version version, Image known, long requests) {}
+
+    CommittedReads(VersionedStore store, Subject subject, MovableObject owner, Object self, ObjectCopy copy) {
+        this.store = store;
+        this.subject = subject;
+        this.owner = owner;
+        this.self = self;
+        this.copy = copy;
+        this.lock = copy.durable().lock();
+    }
+
+    boolean isRunningOnThisThread() {
+        return READING.get() == self;
+    }
+
+    /** As {@link MovableObject#read}. */
+    @Nullable
+    Object read(Getter getter) throws Throwable {
+        Seen seen = null;
+        int repeats = 0;
+        while (!copy.hasEnded()) {
+            seen = seen == null ? see() : seen;
+            long changes = copy.changes();
+            if (!ObjectCopy.isOpen(changes) && seen.version.isIn(copy.image()) && repeats <= MAX_REPEATS) {
+                copy.confirmed(seen.requests);
+                try {
+                    Object result = run(getter, self);
+                    if (isUnchanged(changes)) {
+                        return result;
+                    }
+                } catch (Throwable failure) {
+                    if (isUnchanged(changes)) {
+                        throw failure;
+                    }
+                }
+                repeats++;
+            } else if (repeats > MAX_REPEATS || !awaitLock(seen.version)) {
+                return run(getter, snapshot(seen.version));
+            } else if (update(seen)) {
+                lock.unlock();
+            } else {
+                seen = null;
+            }
+        }
+        return run(getter, self);
+    }
+
+    private boolean isUnchanged(long changes) {
+        VarHandle.acquireFence();
+        return copy.changes() == changes;
+    }
+
+    private static @Nullable Object run(Getter getter, Object object) throws Throwable {
+        Object around = READING.get();
+        READING.set(object);
+        try {
+            return getter.get(object);
+        } finally {
+            READING.set(around);
+        }
+    }
+
+    /**
+     * Takes the object's lock, and brings the object up to date.
+     *
+     * @param takeLock waits for the lock, and takes it; the caller releases it unless this method throws
+     */
+    void enter(Runnable takeLock) {
+        while (!copy.hasEnded()) {
+            Seen seen = see();
+            takeLock.run();
+            if (update(seen)) {
+                return;
+            }
+        }
+        takeLock.run();
+    }
+
+    private Seen see() {
+        long requests = copy.requests();
+        Image known = copy.image();
+        return new Seen(store.read(subject, known, SharedCall.running(store)), known, requests);
+    }
+
+    /**
+     * Brings the object to a version, or a later one. The caller holds the lock. Unless this method returns true, it
+     * has released the lock, and the version must be read again.
+     */
+    private boolean update(Seen seen) {
+        boolean isReplaced = copy.image() != seen.known;
+        boolean isCurrent = false;
+        try {
+            isCurrent =
+                    copy.hasEnded() || seen.version.isIn(copy.image()) || (!isReplaced && copy.update(seen.version));
+        } finally {
+            if (!isCurrent) {
+                lock.unlock();
+            }
+        }
+        if (isCurrent) {
+            copy.confirmed(seen.requests);
+        } else if (!isReplaced) {
+            owner.locked(() -> true); // Files that do not fit into memory must not change while they are read.
+        }
+        return isCurrent;
+    }
+
+    /** Waits for the object's lock. Returns false if a getter should read a snapshot instead. */
+    private boolean awaitLock(Version version) {
+        if (lock.tryLock()) {
+            return true;
+        }
+        // A call may need the monitor, which a synchronized getter holds.
+        boolean isFutile = known(version) != null || Thread.holdsLock(self);
+        long began = System.nanoTime();
+        while (!isFutile || copy.isUpdating()) {
+            if (tryLock(lock, WAIT_NANOS)) {
+                return true;
+            }
+            isFutile = true;
+            if (System.nanoTime() - began > store.timeoutNanos()) {
+                throw tooLong();
+            }
+        }
+        return false;
+    }
+
+    // ---- snapshots
+
+    private Object snapshot(Version version) {
+        if (!tryLock(creating, store.timeoutNanos())) {
+            throw tooLong();
+        }
+        try {
+            Object known = known(version);
+            if (known != null) {
+                return known;
+            }
+            Image image =
+                    (version.isReadable() ? version : store.read(subject, null, SharedCall.running(store))).open();
+            Object created = copy.instantiate(image);
+            snapshot = new SoftReference<>(new Snapshot(created, image));
+            return created;
+        } finally {
+            creating.unlock();
+        }
+    }
+
+    private @Nullable Object known(Version version) {
+        SoftReference<Snapshot> reference = snapshot;
+        Snapshot last = reference == null ? null : reference.get();
+        return last != null && version.isIn(last.image) ? last.object : null;
+    }
+
+    /** Called when a call releases the object. */
+    void forgetSnapshot() {
+        if (snapshot != null) {
+            snapshot = null;
+        }
+    }
+
+    private LockTimeoutException tooLong() {
+        return new LockTimeoutException("A getter has waited " + Nanos.text(store.timeoutNanos()) + " for "
+                + copy.durable() + ", which another thread is loading. Try again, or raise"
+                + " reknit.store.<name>.timeout");
+    }
+
+    /** An interrupt does not end the wait, but the interrupt status is preserved. */
+    private static boolean tryLock(Lock awaited, long nanos) {
+        long began = System.nanoTime();
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try {
+                    return awaited.tryLock(nanos - (System.nanoTime() - began), TimeUnit.NANOSECONDS);
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.state.InstanceLock;
+import java.io.ByteArrayOutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the incremental encodings of another process to a live graph, in place. Afterwards the {@link ObjectTable} is
+ * as if this process had written those encodings.
+ *
+ * <p>A patch takes time in proportion to the objects that it changes. It declines whatever it cannot apply exactly as a
+ * recovery would; {@link PatchClasses} and {@link PatchEntries} have the conditions. The graph may be partly changed by
+ * then, so the caller has to recover it.
+ *
+ * <p>Guarded by the graph's lock.
+ */
+public final class GraphPatch {
+    private final ObjectTable table;
+    private final StateTypes types;
+    private final Object root;
+    private final InstanceLock lock;
+    private final PatchClasses classes;
+
+    /** The saved objects by number. Null until a patch needs another object than the root. */
+    private @Nullable Map<Long, Object> objects;
+
+    /** @param independent the classes whose unsaved fields do not depend on the state */
+    public GraphPatch(ObjectTable table, StateTypes types, Object root, InstanceLock lock, Set<Class<?>> independent) {
+        this.table = table;
+        this.types = types;
+        this.root = root;
+        this.lock = lock;
+        this.classes = new PatchClasses(table.classes(), types, independent);
+    }
+
+    /** Returns whether the classes of the graph allow patches. */
+    public boolean isPossible() {
+        var unused = classes.all();
+        return classes.allowPatches();
+    }
+
+    /**
+     * Returns a hash of the generic types that the graph's classes declare for their fields. The stored form omits type
+     * arguments, and a patch converts no elements, so it is valid only if its writer has the same hash.
+     */
+    public int declarations() {
+        return classes.declarations();
+    }
+
+    /**
+     * Applies one encoding to a graph that has no unsaved changes.
+     *
+     * @param records passes the records of the encoding to a sink, each in an array of its own
+     * @param changed receives each object that was changed or created
+     * @throws StateReadException if the encoding cannot be applied in place
+     */
+    public void apply(long rootNumber, Consumer<RecordSink> records, Consumer<Object> changed) {
+        ObjectLoader loader = new ObjectLoader(types);
+        loader.stored().classes().addAll(classes.all());
+        ByteArrayOutputStream entries = new ByteArrayOutputStream();
+        records.accept((type, bytes, length) -> {
+            if (type == RecordSink.OBJECTS || type == RecordSink.BEGINNING) {
+                entries.write(bytes, 0, length);
+            } else {
+                loader.record(type, bytes);
+            }
+        });
+        classes.addNew(loader.stored().classes());
+        if (!classes.allowPatches() || rootNumber != table.number(root)) {
+            throw PatchEntries.declined("other classes or another root");
+        }
+        new PatchEntries(this, table, loader, lock, changed).apply(entries.toByteArray());
+    }
+
+    /** Returns the saved object with a number; null if the graph has none. */
+    @Nullable
+    Object find(long number) {
+        if (number == table.number(root)) {
+            return root;
+        }
+        if (objects == null) {
+            objects = new HashMap<>();
+            for (GraphWalk walk = new GraphWalk(table, root); !walk.isDone(); walk.read()) {
+                add(walk.next());
+            }
+        }
+        Object found = objects.get(number);
+        return found != null && table.isSaved(found) && table.number(found) == number ? found : null;
+    }
+
+    void add(Object object) {
+        if (objects != null) {
+            objects.put(table.number(object), object);
+        }
+    }
+
+    /** Notes the objects that this process has written to the journal. */
+    public void written(List<Object> encoded) {
+        encoded.forEach(this::add);
+    }
+
+    /** Releases the objects that may have left the graph. Called when the whole graph or a file is written. */
+    public void forgetObjects() {
+        objects = null;
+    }
+}

@@ -1,0 +1,110 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.jdk.LegacySerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.types.FieldsSerializer;
+import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The classes of a live graph, and whether they allow a {@link GraphPatch}. They do unless an object may hold data that
+ * is derived from other objects, which a patch would leave out of date: in unsaved fields, by an {@code AfterRecovery}
+ * method, or by the code of a library or codec. Guarded by the graph's lock.
+ */
+final class PatchClasses {
+    private final ClassTable table;
+    private final StateTypes types;
+    private final Set<Class<?>> independent;
+    private final List<StoredClass> all = new ArrayList<>();
+    private boolean allowPatches = true;
+    private int declarations;
+
+    /** @param independent the classes whose unsaved fields do not depend on the state */
+    PatchClasses(ClassTable table, StateTypes types, Set<Class<?>> independent) {
+        this.table = table;
+        this.types = types;
+        this.independent = independent;
+    }
+
+    /** Returns the classes in the order of their numbers. */
+    List<StoredClass> all() {
+        while (all.size() < table.size()) {
+            add(new StoredClass(table.descriptor(DescriptorTable.FIRST + all.size())));
+        }
+        return all;
+    }
+
+    /** Adds the classes that a record has described after {@link #all}. */
+    void addNew(List<StoredClass> described) {
+        if (described.size() > all.size()) {
+            types.admit(described);
+        }
+        for (int i = all.size(); i < described.size(); i++) {
+            allowPatches &= table.add(described.get(i).descriptor) == DescriptorTable.FIRST + i;
+            add(described.get(i));
+        }
+    }
+
+    boolean allowPatches() {
+        return allowPatches;
+    }
+
+    /** As {@link GraphPatch#declarations}. */
+    int declarations() {
+        List<StoredClass> unused = all();
+        return declarations;
+    }
+
+    private void add(StoredClass stored) {
+        all.add(stored);
+        Serializer serializer;
+        try {
+            serializer = ResolvedClass.of(stored).serializer(types);
+        } catch (StateReadException incompatible) {
+            allowPatches = false; // The state has no object of this class any more, or it could not have been loaded.
+            return;
+        }
+        allowPatches &= ResolvedClass.of(stored).isCurrent()
+                && stored.descriptor.kind() != Kind.CODEC
+                && !(serializer instanceof FormSerializer
+                        || serializer instanceof FieldsSerializer
+                        || serializer instanceof LegacySerializer
+                        || serializer instanceof UnknownSerializer);
+        if (stored.descriptor.kind() != Kind.NAMED && Settling.hasSavedFields(serializer.type())) {
+            addFields(serializer);
+        }
+    }
+
+    private void addFields(Serializer serializer) {
+        Class<?> type = serializer.type();
+        boolean mayHaveUnsaved =
+                independent.contains(type) || (serializer instanceof SaveableSerializer woven && woven.owns());
+        allowPatches &= !Settling.of(type).asks();
+        for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (Settling.isSaved(field)) {
+                    declarations +=
+                            (field.getName() + ' ' + field.getGenericType().getTypeName()).hashCode();
+                } else if (!Modifier.isStatic(field.getModifiers())
+                        && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)) {
+                    allowPatches &= mayHaveUnsaved;
+                }
+            }
+        }
+    }
+}

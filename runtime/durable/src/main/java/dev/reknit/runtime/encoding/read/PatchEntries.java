@@ -1,0 +1,350 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.Redundant;
+import dev.reknit.runtime.encoding.Keys;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
+import dev.reknit.runtime.encoding.serializer.Primitives;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.ByteOutput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.EditEntries;
+import dev.reknit.runtime.encoding.stored.PieceTable;
+import dev.reknit.runtime.encoding.stored.Slots;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.write.ForeignEdits;
+import dev.reknit.runtime.state.InstanceLock;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the entries of one encoding for a {@link GraphPatch}. An {@link ObjectLoader} creates the new objects, and
+ * refills those that are written whole. Fields, keys, and the splices of lists and arrays are changed directly. Any
+ * other edited collection is refilled from its encoded copy.
+ *
+ * <p>A change by key is declined unless the key is a value, because the hash or order of any other key may have changed
+ * together with the collection. Used once.
+ */
+final class PatchEntries {
+    private final GraphPatch graph;
+    private final ObjectTable table;
+    private final ObjectLoader loader;
+    private final InstanceLock lock;
+    private final Consumer<Object> changed;
+    private final StoredGraph stored;
+    private final Slots slots;
+    private final StateReader reader;
+    private final ForeignEdits edits;
+
+    /** The highest number that the graph had before. */
+    private final long last;
+
+    private final List<Change> changes = new ArrayList<>(2);
+
+    /** The slots of immutable objects that have an old number, but are not in memory. */
+    private final BitSet absent = new BitSet(0);
+
+    /**
+     * An entry that changes a part of a live object.
+     *
+     * @param edited the encoded copy after the edits; null unless the entry has edits
+     */
+    private record Change(
+            Object object,
+            long number,
+            byte kind,
+            ByteInput body,
+            @Nullable PieceTable edited) {}
+
+    PatchEntries(
+            GraphPatch graph, ObjectTable table, ObjectLoader loader, InstanceLock lock, Consumer<Object> changed) {
+        this.graph = graph;
+        this.table = table;
+        this.loader = loader;
+        this.lock = lock;
+        this.changed = changed;
+        this.stored = loader.stored();
+        this.slots = stored.slots();
+        this.reader = loader.reader;
+        this.edits = new ForeignEdits(table);
+        this.last = table.last();
+    }
+
+    static StateReadException declined(String found) {
+        return new StateReadException("A record with " + found + " cannot be applied in place");
+    }
+
+    void apply(byte[] entries) {
+        loader.record(RecordSink.OBJECTS, takeChanges(new ByteInput(entries, 0, entries.length)));
+        int whole = slots.count();
+        for (Change each : changes) {
+            if (slots.find(each.number) >= 0) {
+                throw declined("changes of an object that it also has whole");
+            }
+        }
+        bind(whole);
+
+        Object unused = ApplicationCode.run(() -> {
+            for (int slot = 0; slot < whole; slot++) {
+                if (slots.number(slot) <= last
+                        && !stored.typeOf(slot).descriptor.isFixed()) {
+                    loader.update(slot);
+                }
+            }
+            changes.forEach(this::change);
+            loader.finish();
+            return true;
+        });
+        if (!loader.isAsStored() || absent.stream().anyMatch(slot -> slots.objects[slot] != null)) {
+            throw declined("objects that differ from their stored form");
+        }
+        register(whole);
+    }
+
+    // ---- before any object changes
+
+    /** Collects the {@link #changes}, and returns the remaining entries, which have whole objects. */
+    private byte[] takeChanges(ByteInput in) {
+        ByteOutput whole = new ByteOutput();
+        while (!in.atEnd()) {
+            int start = in.at;
+            long number = in.number();
+            int type = in.count();
+            ByteInput body = new ByteInput(in.bytes, in.skip(in.count()), in.at);
+            if (type != DescriptorTable.CHANGES || (!body.atEnd() && in.bytes[body.at] == EditEntries.REVISION)) {
+                whole.putBytes(in.bytes, start, in.at - start);
+            } else if (!body.atEnd()) {
+                byte kind = in.bytes[body.at] < EditEntries.EDITS ? EditEntries.STORED_KEYS : body.one();
+                takeChange(live(number), number, kind, body, whole);
+            }
+        }
+        return Arrays.copyOf(whole.bytes(), whole.length());
+    }
+
+    private void takeChange(Object object, long number, byte kind, ByteInput body, ByteOutput whole) {
+        if (kind != EditEntries.EDITS) {
+            changes.add(new Change(object, number, kind, body, null));
+            return;
+        }
+        PieceTable edited = edits.apply(object, number, new ByteInput(body.bytes, body.at, body.end));
+        if (edited == null) {
+            throw declined("edits of another revision of a " + object.getClass().getName());
+        }
+        Serializer serializer = Serializers.of(object);
+        if (object.getClass().isArray() || (object instanceof List && serializer instanceof ElementsSerializer)) {
+            changes.add(new Change(object, number, kind, body, edited));
+        } else {
+            int lengthAt = whole.putHead(number, table.classes().add(serializer.descriptor()));
+            whole.putBytes(edited.body(), 0, edited.body().length);
+            whole.putLengthAt(lengthAt);
+        }
+    }
+
+    private Object live(long number) {
+        Object object = graph.find(number);
+        if (object == null) {
+            throw declined("object " + number + ", which is not in memory,");
+        }
+        return object;
+    }
+
+    /** Binds the slots of the objects that exist already. */
+    private void bind(int whole) {
+        stored.onMissing(number -> {
+            int slot = slots.of(number);
+            loader.bindLive(slot, live(number));
+            return slot;
+        });
+        for (int slot = 0; slot < whole; slot++) {
+            if (slots.number(slot) > last) {
+                stored.scan().object(stored, slot, stored::slot); // The loader expects that no slot is added later.
+            } else {
+                bindKnown(slot);
+            }
+        }
+    }
+
+    /** An immutable object may be written again without a change. It need not be in memory, unless it is used. */
+    private void bindKnown(int slot) {
+        Descriptor type = stored.typeOf(slot).descriptor;
+        if (type.isFixed() && graph.find(slots.number(slot)) == null) {
+            absent.set(slot);
+            return;
+        }
+        Object object = live(slots.number(slot));
+        Serializer serializer = Serializers.of(object);
+        boolean isRefillable = serializer.fillsLater() && serializer.shown(object) == null;
+        if (!serializer.descriptor().equals(type) || (!type.isFixed() && !isRefillable)) {
+            throw declined("a new state of a " + type.name());
+        }
+        loader.bindLive(slot, object);
+    }
+
+    // ---- direct changes
+
+    private void change(Change change) {
+        StateReader.Place place = reader.leave();
+        reader.enter(change.body.bytes, change.body.at, change.body.end, -1);
+        reader.begin(StoredClass.NONE);
+        switch (change.kind) {
+            case EditEntries.FIELDS -> changeFields(change.object);
+            case EditEntries.STORED_KEYS -> changeKeys(change.object);
+            case EditEntries.EDITS -> edit(change.object);
+            default -> throw declined("changes of kind " + change.kind);
+        }
+        reader.goBack(place);
+    }
+
+    private void changeFields(Object object) {
+        Serializer serializer = Serializers.of(object);
+        Descriptor type = serializer.descriptor();
+        while (!reader.atEnd()) {
+            int index = reader.count();
+            int length = reader.count();
+            if (index < type.finals()) {
+                int unused = reader.skip(length);
+                continue;
+            }
+            Field field = serializer.field(index);
+            if (field.isAnnotationPresent(Redundant.class)) {
+                throw declined("a redundant field");
+            }
+            Instances.set(field, object, reader.boxed(type.fields().get(index).letter()));
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The keys and values are those that the collection has in the other process.
+    private void changeKeys(Object collection) {
+        while (!reader.atEnd()) {
+            boolean isThere = reader.bool();
+            boolean isObject = reader.bytes[reader.at] == Tag.OBJECT;
+            Object key = isObject ? null : reader.takeReference();
+            if (isObject || !Keys.isFoundByBytes(collection, key)) {
+                throw declined("a key that is not a value");
+            }
+            if (collection instanceof Map<?, ?> map && isThere) {
+                ((Map<@Nullable Object, @Nullable Object>) map).put(key, reader.takeReference());
+            } else if (collection instanceof Map<?, ?> map) {
+                map.remove(key);
+            } else if (isThere) {
+                ((Collection<@Nullable Object>) collection).add(key);
+            } else {
+                ((Collection<?>) collection).remove(key);
+            }
+        }
+    }
+
+    /** Applies edits, which {@link ForeignEdits} has already checked against the encoded copy. */
+    private void edit(Object collection) {
+        Descriptor type = Serializers.of(collection).descriptor();
+        int end = reader.end;
+        int unused = reader.four();
+        while (!reader.atEnd()) {
+            int editEnd = reader.count() + reader.at;
+            stored.scan().fields(type, reader, null);
+            unused = reader.count();
+            while (reader.at < editEnd) {
+                int index = reader.count();
+                int removed = reader.count();
+                reader.end = reader.count() + reader.at;
+                splice(collection, type, index, removed);
+                reader.end = end;
+            }
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The elements are those that the list has in the other process.
+    private void splice(Object collection, Descriptor type, int index, int removed) {
+        int width = type.contents().size;
+        if (width > 0) {
+            checkSameLength(reader.left() / width, removed);
+            int unused = Primitives.copyIn(reader, collection, index, width);
+            return;
+        }
+        List<@Nullable Object> added = new ArrayList<>();
+        while (!reader.atEnd()) {
+            added.add(reader.takeReference());
+        }
+        if (collection instanceof @Nullable Object[] array) {
+            checkSameLength(added.size(), removed);
+            System.arraycopy(added.toArray(), 0, array, index, removed);
+            return;
+        }
+
+        List<@Nullable Object> list = (List<@Nullable Object>) collection;
+        if (removed == 1 && added.size() == 1) {
+            list.set(index, added.get(0));
+        } else {
+            if (removed > 0) {
+                list.subList(index, index + removed).clear();
+            }
+            list.addAll(index, added);
+        }
+    }
+
+    private static void checkSameLength(int added, int removed) {
+        if (added != removed) {
+            throw declined("an edit that shifts the elements of an array");
+        }
+    }
+
+    // ---- after the changes
+
+    /** Makes the table treat the new and changed objects as saved. */
+    private void register(int whole) {
+        for (int slot = 0; slot < whole; slot++) {
+            Object object = slots.objects[slot];
+            long number = slots.number(slot);
+            table.histories().forget(number);
+            if (object == null) {
+                table.numberBehind(number);
+            } else if (number > last) {
+                table.put(object, number);
+                graph.add(object);
+            }
+        }
+        for (int slot = 0; slot < whole; slot++) {
+            Object object = slots.objects[slot];
+            if (object != null) {
+                table.expect(object);
+                watch(object, slots.number(slot));
+            }
+        }
+        table.histories().resume(stored);
+
+        for (Change each : changes) {
+            switch (each.kind) {
+                case EditEntries.FIELDS -> edits.fieldsChanged(each.object, each.number);
+                case EditEntries.EDITS ->
+                    edits.record(each.object, each.number, Objects.requireNonNull(each.edited), lock);
+                default -> table.histories().forget(each.number);
+            }
+            watch(each.object, each.number);
+        }
+        table.letGo();
+    }
+
+    /** Watches an object again. For an object that cannot report its writes, that means taking its fingerprint. */
+    private void watch(Object object, long number) {
+        table.watch(object, number);
+        boolean unused = table.isChanged(object, false);
+        changed.accept(object);
+    }
+}
