@@ -1,6 +1,8 @@
 package dev.reknit.jdbc.connection;
 
+import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.time.SystemTime;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -19,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides connections within a deadline. Neither drivers nor pools accept a deadline, so background threads open the
  * connections, and a caller takes the first connection that is opened or returned. The background threads also have the
- * advantage that they belong to no transaction of the application. Thread-safe.
+ * advantage that they belong to no transaction of the application.
+ *
+ * <p>If the server has reached its limit of connections, callers wait as for an exhausted pool. Unused connections are
+ * closed, so that other processes can have them. Thread-safe.
  */
 public final class Connections implements AutoCloseable {
     private static final int MAX_OPEN = 8;
@@ -39,6 +44,15 @@ public final class Connections implements AutoCloseable {
     private static final int MAX_REQUESTS = 64;
 
     private static final long OVERFLOW_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** The pause between requests while the server is at its limit. */
+    private static final long LIMIT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Connections beyond {@link #MIN_IDLE} are closed after one to two such periods without a use. */
+    private static final long TRIM_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** One for a call, and one for short operations. */
+    private static final int MIN_IDLE = 2;
 
     private final Callable<Session> source;
     private final @Nullable Callable<Session> overflow;
@@ -67,6 +81,14 @@ public final class Connections implements AutoCloseable {
     private long nextOverflow = System.nanoTime();
     private @Nullable SQLException failure;
 
+    /** The server's answer to the last request, if it was at its limit of connections. */
+    private @Nullable SQLException limit;
+
+    private long nextRequest;
+
+    /** The lowest number of idle connections since the next trim was scheduled; -1 if none is. */
+    private int fewestIdle = -1;
+
     private Connections(
             Callable<Session> source, @Nullable Callable<Session> overflow, int maxIdle, boolean plain, int maxHeld) {
         this.holders = new Semaphore(maxHeld, true);
@@ -78,7 +100,7 @@ public final class Connections implements AutoCloseable {
 
     /** Returns an instance that opens its own connections, and keeps them open. */
     public static Connections own(DriverConnector driver) {
-        return new Connections(() -> Session.of(driver.connect()), null, MAX_HELD, true, MAX_HELD);
+        return new Connections(() -> Session.of(driver.connect()), null, MAX_HELD + 1, true, MAX_HELD);
     }
 
     /** Borrows a connection from the application's pool for each use. */
@@ -121,26 +143,17 @@ public final class Connections implements AutoCloseable {
         return holders;
     }
 
-    /** Like {@link #take}, but holds the connection for the duration of a call, until {@link #release} is called. */
-    Session hold(long deadline) throws SQLException {
-        Session session = take(deadline);
-        moveToHeld(1);
-        return session;
+    /**
+     * Like {@link #take}, but holds the connection for the duration of a call, until {@link #release} is called.
+     *
+     * @param deadlineAtLimit replaces the deadline while the server is at its limit of connections
+     */
+    Session hold(long deadline, long deadlineAtLimit) throws SQLException {
+        return take(true, deadline, deadlineAtLimit);
     }
 
     void release(Session session, boolean healthy) {
-        moveToHeld(-1);
-        giveBack(session, healthy);
-    }
-
-    private void moveToHeld(int count) {
-        lock.lock();
-        try {
-            inUse -= count;
-            held += count;
-        } finally {
-            lock.unlock();
-        }
+        giveBack(session, healthy, true);
     }
 
     /** Returns whether the connections are known not to enlist in the transaction of the thread that uses them. */
@@ -153,13 +166,19 @@ public final class Connections implements AutoCloseable {
      * interrupt flag is preserved.
      */
     Session take(long deadline) throws SQLException {
+        return take(false, deadline, deadline);
+    }
+
+    private Session take(boolean holds, long deadline, long deadlineAtLimit) throws SQLException {
         lock.lock();
         try {
             waiting++;
-            if (idle.isEmpty()) {
-                awaitIdle(deadline);
+            if (!isAvailable(holds)) {
+                awaitIdle(holds, deadline, deadlineAtLimit);
             }
-            inUse++;
+            held += holds ? 1 : 0;
+            inUse += holds ? 0 : 1;
+            fewestIdle = Math.min(fewestIdle, idle.size() - 1);
             return idle.pop();
         } finally {
             waiting--;
@@ -167,22 +186,37 @@ public final class Connections implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns whether a caller may take an idle connection. Calls leave one of Reknit's own to short operations, because
+     * the server may grant no more, and those calls and the leases depend on such operations.
+     */
+    private boolean isAvailable(boolean holds) {
+        boolean leavesOne = holds && maxIdle > 1 && held > 0 && inUse == 0;
+        return idle.size() > (leavesOne ? 1 : 0);
+    }
+
     @SuppressWarnings("ReferenceEquality")
-    private void awaitIdle(long deadline) throws SQLException {
+    private void awaitIdle(boolean holds, long firstDeadline, long deadlineAtLimit) throws SQLException {
         SQLException earlier = failure;
         long began = System.nanoTime();
+        long deadline = firstDeadline;
         long step = Math.min(OVERFLOW_AFTER_NANOS, (deadline - began) / 2);
         boolean interrupted = false;
         try {
-            for (long now = began; idle.isEmpty(); now = System.nanoTime()) {
+            for (long now = began; !isAvailable(holds); now = System.nanoTime()) {
                 if (failure != null && failure != earlier) {
                     throw failure;
                 }
-                if (deadline - now <= 0) {
-                    throw new SQLTransientConnectionException("no connection within " + (now - began) / 1_000_000
-                            + " ms. Check the server, the network and the size of the pool");
+                if (limit != null && deadlineAtLimit - deadline > 0) {
+                    deadline = deadlineAtLimit;
                 }
-                requestIfNeeded(now, deadline, now - began >= step);
+                if (deadline - now <= 0) {
+                    throw limit != null
+                            ? new SQLTransientConnectionException(limit.getMessage(), limit.getSQLState(), limit)
+                            : new SQLTransientConnectionException("no connection within " + (now - began) / 1_000_000
+                                    + " ms. Check the server, the network and the size of the pool");
+                }
+                requestIfNeeded(now, Math.min(deadline - now, firstDeadline - began) + now, now - began >= step);
                 try {
                     long unused = changed.awaitNanos(Math.min(step, deadline - now));
                 } catch (InterruptedException e) {
@@ -198,7 +232,9 @@ public final class Connections implements AutoCloseable {
 
     private void requestIfNeeded(long now, long deadline, boolean starving) {
         long promising = requests.stream().filter(each -> each - now > 0).count();
-        if (promising < waiting && inUse + promising < MAX_OPEN && requests.size() < MAX_REQUESTS) {
+        boolean isPausing = limit != null && now - nextRequest < 0;
+        if (!isPausing && promising < waiting && inUse + promising < MAX_OPEN && requests.size() < MAX_REQUESTS) {
+            nextRequest = now + LIMIT_PAUSE_NANOS;
             request(source, deadline);
         }
         if (overflow != null
@@ -233,7 +269,8 @@ public final class Connections implements AutoCloseable {
         lock.lock();
         try {
             requests.remove(Long.valueOf(deadline));
-            if (failed != null && deadline - System.nanoTime() > 0) {
+            limit = failed != null && SqlAdvice.isConnectionLimit(failed) ? failed : null;
+            if (failed != null && limit == null && deadline - System.nanoTime() > 0) {
                 failure = failed;
             }
             kept = opened != null && keep(opened);
@@ -247,7 +284,32 @@ public final class Connections implements AutoCloseable {
     }
 
     private boolean keep(Session session) {
-        return idle.size() < Math.max(waiting, users > 0 ? maxIdle - held : 0) && idle.offerFirst(session);
+        boolean kept = idle.size() < Math.max(waiting, users > 0 ? maxIdle - held : 0) && idle.offerFirst(session);
+        trimLater();
+        return kept;
+    }
+
+    private void trimLater() {
+        if (fewestIdle < 0 && idle.size() > MIN_IDLE) {
+            fewestIdle = idle.size();
+            SystemTime.INSTANCE.schedule(TRIM_NANOS, () -> IoThread.executor().execute(this::trim));
+        }
+    }
+
+    /** Closes the connections that were not needed since the last trim. They are at the end of the stack. */
+    private void trim() {
+        List<Session> unused = new ArrayList<>();
+        lock.lock();
+        try {
+            while (unused.size() < fewestIdle - MIN_IDLE && idle.size() > MIN_IDLE) {
+                unused.add(idle.removeLast());
+            }
+            fewestIdle = -1;
+            trimLater();
+        } finally {
+            lock.unlock();
+        }
+        unused.forEach(Session::close);
     }
 
     /**
@@ -255,20 +317,23 @@ public final class Connections implements AutoCloseable {
      * connections, because they lead to the same server.
      */
     void giveBack(Session session, boolean healthy) {
+        giveBack(session, healthy, false);
+    }
+
+    private void giveBack(Session session, boolean healthy, boolean wasHeld) {
         List<Session> discarded = new ArrayList<>();
         lock.lock();
         try {
-            inUse--;
+            held -= wasHeld ? 1 : 0;
+            inUse -= wasHeld ? 0 : 1;
             if (!healthy) {
                 discarded.addAll(idle);
                 idle.clear();
             }
-            if (healthy && keep(session)) {
-                changed.signal();
-            } else {
+            if (!healthy || !keep(session)) {
                 discarded.add(session);
-                changed.signalAll();
             }
+            changed.signalAll();
         } finally {
             lock.unlock();
         }

@@ -90,7 +90,9 @@ public final class OpenTransaction implements AutoCloseable {
         lock.lock();
         try {
             if (begins && session == null) {
-                session = connections.hold(System.nanoTime() + nanos(0));
+                long now = System.nanoTime();
+                session =
+                        connections.hold(now + nanos(0), now + TimeUnit.MILLISECONDS.toNanos(database.timeoutMillis()));
                 keepAliveLater();
             } else if (session == null) {
                 throw new SQLTransientConnectionException("the connection was lost during the call", "08006");

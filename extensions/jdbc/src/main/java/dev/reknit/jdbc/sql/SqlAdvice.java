@@ -26,6 +26,9 @@ public final class SqlAdvice {
     /** MySQL's errors without a specific state: table full, lock timeout, read-only, killed, idle for too long. */
     private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1020, 1114, 1205, 1290, 1317, 1836, 1927, 4031);
 
+    /** MySQL's errors for too many connections: of the server, of any user, and of this user. */
+    private static final Set<Integer> LIMITS_IN_MYSQL = Set.of(1040, 1203, 1226);
+
     private static final int DUPLICATE_KEY_IN_MYSQL = 1062;
     private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
 
@@ -67,6 +70,11 @@ public final class SqlAdvice {
      */
     public static boolean isDuplicateKey(SQLException failure) {
         return state(failure).equals("23505") || failure.getErrorCode() == DUPLICATE_KEY_IN_MYSQL;
+    }
+
+    /** Returns whether the server has rejected a connection because it, the database or the user has too many. */
+    public static boolean isConnectionLimit(SQLException failure) {
+        return state(failure).equals("53300") || LIMITS_IN_MYSQL.contains(failure.getErrorCode());
     }
 
     /** Returns whether another session has just created the same row or table, which is no fault. */
