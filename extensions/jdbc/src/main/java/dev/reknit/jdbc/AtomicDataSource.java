@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * DataSource database = AtomicDataSource.of(pool);
  * }</pre>
  *
+ * <p>With the store property {@code joinTransactions}, every call on a durable object joins the surrounding
+ * transaction, and not only an atomic one. Objects follow a rollback to a savepoint.
+ *
  * <p>Every connection takes part, whether plain JDBC, Spring or an object-relational mapper asks for it. A
  * {@link dev.reknit.Locked} method that is called inside one of its transactions holds the lock until that ends.
  * Supports PostgreSQL, MariaDB, MySQL and H2; see {@code docs/transactions.md}. Thread-safe.

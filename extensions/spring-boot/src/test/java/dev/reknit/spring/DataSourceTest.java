@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
 import dev.reknit.Locked;
 import jakarta.annotation.PreDestroy;
 import java.nio.file.Path;
@@ -45,6 +46,11 @@ class DataSourceTest {
         @Atomic
         int add(int amount) {
             return total += amount;
+        }
+
+        @Journaled
+        int count() {
+            return ++total;
         }
 
         @PreDestroy
@@ -105,6 +111,24 @@ class DataSourceTest {
                 .run(context -> {
                     context.getBean(Application.class).job();
                     assertThat(tables(context.getBean(DataSource.class))).anyMatch(each -> each.startsWith("REKNIT"));
+                });
+    }
+
+    @Test
+    void joinTransactions_rollsBackAJournaledCall(@TempDir Path folder) {
+        application
+                .withPropertyValues(
+                        "reknit.stores.default.folder=" + folder,
+                        "reknit.stores.default.join-transactions=true",
+                        "reknit.jdbc.atomic=true")
+                .run(context -> {
+                    Till till = context.getBean(Till.class);
+                    new TransactionTemplate(new DataSourceTransactionManager(context.getBean(DataSource.class)))
+                            .executeWithoutResult(status -> {
+                                till.count();
+                                status.setRollbackOnly();
+                            });
+                    assertThat(till.count()).isOne();
                 });
     }
 

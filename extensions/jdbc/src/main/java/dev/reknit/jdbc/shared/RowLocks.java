@@ -3,6 +3,7 @@ package dev.reknit.jdbc.shared;
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.jdbc.connection.Database;
+import dev.reknit.jdbc.connection.KeepAlive;
 import dev.reknit.jdbc.connection.OpenTransaction;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.lease.Leases;
@@ -39,8 +40,10 @@ final class RowLocks implements AutoCloseable {
     private final JdbcSharedStore store;
     private final Database database;
     private final @Nullable Joiner joiner;
+    private final IdleLimit idle;
     private final OpenTransaction own;
     private @Nullable Joined joined;
+    private @Nullable KeepAlive keepAlive;
     private boolean hasChosen;
     private int count;
     private boolean lost;
@@ -76,7 +79,8 @@ final class RowLocks implements AutoCloseable {
         this.store = store;
         this.database = store.database();
         this.joiner = joiner;
-        this.own = database.open(store.leaseMillis());
+        this.idle = new IdleLimit(store.leaseMillis());
+        this.own = database.open(idle.millis());
     }
 
     /** Returns null unless the locks are in the application's transaction. */
@@ -174,15 +178,17 @@ final class RowLocks implements AutoCloseable {
 
     private List<Locked> inOuter(Joined outer, Wait wait) throws SQLException {
         long millis = wait.leftMillis();
-        long idleMillis = Math.max(store.leaseMillis(), database.timeoutMillis());
         return outer.run(connection -> {
+            if (keepAlive == null && database.dialect() == Dialect.POSTGRESQL) {
+                keepAlive = KeepAlive.start(connection, database.environment().scheduler(), idle.millis());
+            }
             int networkTimeout = connection.getNetworkTimeout();
             connection.setNetworkTimeout(Runnable::run, (int)
                     Math.min(Integer.MAX_VALUE, millis + ATTEMPT_MILLIS + database.attemptMillis()));
             try {
                 return select(
                         connection,
-                        outer.qualify(sql(wait.rows, idleMillis, false, millis)),
+                        outer.qualify(sql(wait.rows, keepAlive != null, millis)),
                         wait,
                         millis,
                         outer.withLock());
@@ -204,7 +210,7 @@ final class RowLocks implements AutoCloseable {
         lost |= begins && count > 0;
         long millis = count == 0 ? Math.min(ATTEMPT_MILLIS, wait.leftMillis()) : wait.leftMillis();
         String sql = (begins && database.dialect() == Dialect.POSTGRESQL ? OpenTransaction.READ_COMMITTED + "; " : "")
-                + (wait.inserts ? insert() : sql(wait.rows, store.leaseMillis(), true, millis));
+                + (wait.inserts ? insert() : sql(wait.rows, true, millis));
         return own.run(
                 begins, millis + ATTEMPT_MILLIS, (connection, again) -> select(connection, sql, wait, millis, null));
     }
@@ -213,7 +219,8 @@ final class RowLocks implements AutoCloseable {
      * Returns the locking statement, followed by the queries for changes. Those are separate statements, because the
      * snapshot of the locking statement lacks the commits that it has waited for.
      */
-    private String sql(List<Wanted> rows, long idleMillis, boolean isKeptAlive, long waitMillis) {
+    private String sql(List<Wanted> rows, boolean isKeptAlive, long waitMillis) {
+        long idleMillis = isKeptAlive ? idle.millis() : Math.max(store.leaseMillis(), database.timeoutMillis());
         int size = rows.size();
         String shared = " from reknit_object where name in (?" + ", ?".repeat(size - 1) + ") and owner = '"
                 + ObjectRows.EVERYBODY + "'";
@@ -231,6 +238,9 @@ final class RowLocks implements AutoCloseable {
         sql.append(" for update");
         if (database.dialect() == Dialect.H2) {
             sql.append(" wait ").append(Math.min(waitMillis, Integer.MAX_VALUE) / 1e3);
+        }
+        if (isKeptAlive && database.dialect() == Dialect.POSTGRESQL) {
+            sql = new StringBuilder(idle.deductingWait(sql.toString()));
         }
         for (Wanted each : rows) {
             if (each.changes != null) {
@@ -263,7 +273,7 @@ final class RowLocks implements AutoCloseable {
 
     private String insert() {
         return "with lease as (insert into reknit_lease (name, token, holder, process, expires) select ?, 1, '', '', "
-                + Leases.FENCED + " where " + database.dialect().lockingFor(store.leaseMillis(), true) + " is not null"
+                + Leases.FENCED + " where " + database.dialect().lockingFor(idle.millis(), true) + " is not null"
                 + " and not exists (select 1 from reknit_object where name = ?) on conflict do nothing returning id)"
                 + " insert into reknit_object (id, name, version, owner, movable, outbox) select id, ?, 0, '"
                 + ObjectRows.EVERYBODY + "', false, false from lease returning id, version, since, outbox";
@@ -276,8 +286,14 @@ final class RowLocks implements AutoCloseable {
                 select.setQueryTimeout((int) Math.min(Integer.MAX_VALUE / 1_000, (waitMillis + 999) / 1_000));
             }
             Sql.bind(select, parameters(wait, rider));
+            long began = System.nanoTime();
             if (!select.execute()) {
                 select.getMoreResults();
+            }
+            if (database.dialect() == Dialect.POSTGRESQL
+                    && (joined == null || keepAlive != null)
+                    && idle.needsRestoring(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began))) {
+                Sql.execute(connection, idle.restoring());
             }
 
             List<Locked> locked = new ArrayList<>(wait.rows.size());
@@ -312,6 +328,9 @@ final class RowLocks implements AutoCloseable {
 
     @Override
     public void close() {
+        if (keepAlive != null) {
+            keepAlive.stop();
+        }
         own.close();
     }
 

@@ -85,6 +85,8 @@ final class RowTransaction implements VersionedStore.Transaction {
         /** The writes taken from the image, until they are known to be committed; otherwise null. */
         ObjectImage.@Nullable Commit commit;
 
+        boolean isDropped;
+
         Entry(ObjectImage image, boolean isUnlisted, @Nullable ObjectName inserted) {
             this.inserted = inserted;
             this.image = image;
@@ -269,14 +271,29 @@ final class RowTransaction implements VersionedStore.Transaction {
         LockedVersion version = (LockedVersion) locked;
         ObjectImage own = (ObjectImage) image;
         own.locked(this, version.row.version());
-        Joined outer = locks.joined();
-        if (outer != null) {
-            outer.onLostLocks(() -> checkUnchanged(own));
-        }
-        entries.add(new Entry(
+        Entry entry = new Entry(
                 own,
                 version.row.isUnlisted() && version.request.subject.hasOutbox(),
-                version.row.isNew() ? version.request.name : null));
+                version.row.isNew() ? version.request.name : null);
+        entries.add(entry);
+        Joined outer = locks.joined();
+        if (outer != null) {
+            outer.onLostLocks(() -> {
+                if (!entry.isDropped) {
+                    checkUnchanged(own);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void drop(Image image) {
+        for (Entry each : entries) {
+            each.isDropped = each.image == image;
+        }
+        entries.removeIf(each -> each.isDropped);
+        reserved.clear();
+        ((ObjectImage) image).unlocked();
     }
 
     /** Reads committed rows, on the store's own connection of this transaction if there is one. */

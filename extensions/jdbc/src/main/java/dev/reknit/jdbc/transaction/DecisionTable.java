@@ -58,7 +58,9 @@ public final class DecisionTable {
      * {@link TransactionCounter}.
      */
     private static final String RETURNING =
-            " returning set_config('idle_in_transaction_session_timeout', '10000', true),"
+            " returning case when cast(current_setting('idle_in_transaction_session_timeout') as interval)"
+                    + " not between '1 ms' and '10 s'"
+                    + " then set_config('idle_in_transaction_session_timeout', '10000', true) end,"
                     + " case when current_setting('synchronous_commit') not in ('on', 'remote_apply')"
                     + " then set_config('synchronous_commit', 'on', true) end,"
                     + " date_part('epoch', pg_postmaster_start_time())::text, " + TransactionCounter.Setting.VALUE;

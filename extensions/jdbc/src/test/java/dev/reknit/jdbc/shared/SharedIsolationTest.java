@@ -59,7 +59,7 @@ class SharedIsolationTest {
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void objectThatIsReadAfterASavepointRollback_letsTheTransactionCommitOnlyIfItIsUnchanged(
+    void objectThatIsChangedElsewhereAfterASavepointRollback_isNeverCommittedStale(
             boolean isOfApplication, boolean isChanged) {
         connect("TRANSACTION_READ_COMMITTED");
         try (SharedNode one = new SharedNode(pool);
@@ -92,12 +92,12 @@ class SharedIsolationTest {
                 return true;
             }));
 
-            if (isChanged) {
+            if (isChanged && !isOfApplication) {
                 assertThatThrownBy(transaction::run).hasStackTraceContaining("has lost its row locks");
             } else {
                 transaction.run();
             }
-            assertThat(Program.sum(pool)).isEqualTo(isChanged ? 0 : 2);
+            assertThat(Program.sum(pool)).isEqualTo(!isChanged ? 2 : isOfApplication ? 3 : 0);
             assertThat(one.get("ann").size()).isEqualTo(isChanged ? 2 : 1);
         }
     }

@@ -225,9 +225,8 @@ public class SurroundingTransactionTest {
         kind = Kind.FOLDER;
         try (SharedNode alone = newNode().set("joinTransactions", "on")) {
             alone.call(() -> alone.get("ann").add(1) + alone.get("ann").add(1));
-            assertThat(alone.warnings())
-                    .extracting(Event::eventCode)
-                    .containsExactly(StoreCode.JOIN_WITHOUT_DATA_SOURCE);
+            assertThat(alone.events.withCode(StoreCode.JOIN_WITHOUT_DATA_SOURCE))
+                    .hasSize(1);
         }
     }
 
@@ -413,6 +412,25 @@ public class SurroundingTransactionTest {
             commit(() -> node.mailbox("box").send("kept"));
         });
         assertThat(delivered.take()).isEqualTo("kept");
+    }
+
+    @Test
+    void objectOfARolledBackSavepoint_isFreeForOthers_andCurrentAfterwards() {
+        start(Kind.SHARED);
+        assumeTrue(pool.getJdbcUrl().startsWith("jdbc:postgresql"), "the other databases may keep the row locks");
+        pay(1);
+        node.get("bob").add(0);
+        try (SharedNode other = newNode()) {
+            commit(() -> {
+                rollBack(() -> node.transfer("ann", "bob", () -> insert(100)));
+                other.start(() -> other.get("ann").add(2)).join();
+                node.start(() -> node.get("bob").add(7)).join();
+                insert(2);
+                commit(() -> pay(3));
+            });
+            assertThat(other.get("bob").amounts()).containsExactly(0L, 7L);
+        }
+        assertBoth(1, 2, 3);
     }
 
     @Test

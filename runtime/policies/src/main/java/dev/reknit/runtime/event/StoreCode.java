@@ -63,10 +63,10 @@ public enum StoreCode implements Condition {
             "object property",
             "set the property to on, or make the method @Atomic"),
     JOIN_WITHOUT_DATA_SOURCE(
-            WARN,
+            INFO,
             "call cannot join transactions, because there is no AtomicDataSource",
             "method property",
-            "wrap the pool with AtomicDataSource.of at startup; in Spring Boot, set reknit.jdbc.atomic = true"),
+            "if you use transactions, wrap the pool with AtomicDataSource.of; in Spring Boot, set reknit.jdbc.atomic = true"),
     DATABASE_UNAVAILABLE(ERROR, "database unavailable, calls are rejected", "reason", ""),
     DATABASE_AVAILABLE(INFO, "database available again, store resumed", "", ""),
     DATABASE_WRITES_LOST(ERROR, "database has lost acknowledged writes, store stopped", "", ""),

@@ -110,7 +110,7 @@ public abstract class HeldLocks {
     @SuppressWarnings("exports") // Only Reknit's modules call this.
     public final @Nullable UndoPoint setUndoPoint() {
         UndoLog log = activeLog();
-        return log == null ? null : ScopeSavepoint.set(log);
+        return log == null ? null : ScopeSavepoint.set(log, this);
     }
 
     /**
@@ -308,6 +308,28 @@ public abstract class HeldLocks {
             }
         }
         return false;
+    }
+
+    final int lockCount() {
+        return locks.size();
+    }
+
+    /**
+     * Releases the shared objects that were locked after a savepoint, because the rollback to it has released their
+     * rows. A later call locks them again, and so sees the changes of other processes.
+     */
+    final void releaseSharedFrom(int count) {
+        for (int i = locks.size() - 1; i >= count; i--) {
+            Residence residence = locks.get(i).residence();
+            if (residence != null && residence.followsSavepoints()) {
+                InstanceLock lock = locks.remove(i);
+                lock.leaving(Answer.SAFE, null);
+                lock.leave(0);
+                residence.leaveRolledBack();
+                keepers.clear();
+                gathered = 0;
+            }
+        }
     }
 
     /** Releases all locks. Called when the outermost call has ended. */

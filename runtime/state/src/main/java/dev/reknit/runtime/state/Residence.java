@@ -47,6 +47,14 @@ public interface Residence {
         return false;
     }
 
+    /** Returns whether the application's transaction holds the object, so that its savepoints release the object. */
+    default boolean followsSavepoints() {
+        return false;
+    }
+
+    /** Releases a {@linkplain #isRetained retained} lock early, after all changes under it were rolled back. */
+    default void leaveRolledBack() {}
+
     /** Runs before the default {@link #enter} takes the lock. */
     void awaitHandover();
 

@@ -5,18 +5,22 @@ import dev.reknit.runtime.internal.UndoPoint;
 /** A savepoint in the undo log: a {@link LogScope} that belongs to no call. */
 final class ScopeSavepoint implements UndoPoint {
     private final UndoLog log;
+    private final HeldLocks unit;
     private final int depth;
+    private final int locks;
 
     /** Changes when a call begins, and when an object is saved or passed to code without barriers. */
     private record Progress(long scopes, int entries, int touches) {}
 
-    private ScopeSavepoint(UndoLog log) {
+    private ScopeSavepoint(UndoLog log, HeldLocks unit) {
         this.log = log;
+        this.unit = unit;
+        this.locks = unit.lockCount();
         this.depth = log.depth();
     }
 
-    static UndoPoint set(UndoLog log) {
-        ScopeSavepoint point = new ScopeSavepoint(log);
+    static UndoPoint set(UndoLog log, HeldLocks unit) {
+        ScopeSavepoint point = new ScopeSavepoint(log, unit);
         LogScope.openSavepoint(log, point);
         return point;
     }
@@ -47,7 +51,20 @@ final class ScopeSavepoint implements UndoPoint {
 
     @Override
     public boolean rollBack() {
-        return canEnd() && log.scope(depth).rollBack();
+        if (!canEnd()) {
+            return false;
+        }
+        LogScope around = log.scope(depth - 1);
+        int start = log.scope(depth).start();
+        int touches = around.touchCount();
+        if (!log.scope(depth).rollBack()) {
+            return false;
+        }
+        // The enclosing scopes may inherit copies of untracked parts. Restoring or verifying those needs the locks.
+        if (log.mark() == start && around.touchCount() == touches && !Verification.isOn()) {
+            unit.releaseSharedFrom(locks);
+        }
+        return true;
     }
 
     @Override

@@ -120,6 +120,19 @@ final class SharedCall implements Residence.Completion {
             objects.add(new Locked(object, image, image.writes(), object.hasUnlogged()));
         }
 
+        /** Removes an object whose changes were rolled back, and whose row is no longer locked. */
+        void remove(SharedObject object) {
+            Locked locked = objects.stream()
+                    .filter(each -> each.object == object)
+                    .findFirst()
+                    .orElseThrow();
+            objects.remove(locked);
+            if (locked.image.writes() != locked.writes) {
+                locked.image.discard();
+            }
+            transaction.drop(locked.image);
+        }
+
         /**
          * Commits, unless a commit was already attempted. If the rows are locked in the application's transaction,
          * writes the images without committing.

@@ -196,6 +196,18 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return holder == Thread.currentThread();
     }
 
+    @Override
+    public boolean followsSavepoints() {
+        return isRetained() && rows != null && rows.transaction().outer() != null;
+    }
+
+    @Override
+    public void leaveRolledBack() {
+        Objects.requireNonNull(rows).remove(this);
+        endReservation();
+        unlock();
+    }
+
     /** Releases the locks that {@link #enter} has acquired. */
     void unlock() {
         rows = null;

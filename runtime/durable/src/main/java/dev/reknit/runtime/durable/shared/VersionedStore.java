@@ -132,6 +132,9 @@ public interface VersionedStore extends SharedStore {
         /** Adds the image of a locked version, whose writes this transaction commits. */
         void add(Version locked, Image image);
 
+        /** Forgets an image whose row lock has ended with a savepoint of the {@link #outer} transaction. */
+        void drop(Image image);
+
         /** Returns the application's transaction if the rows are locked in that transaction; otherwise null. */
         @Nullable
         OuterTransaction outer();
