@@ -76,6 +76,9 @@ final class RepairAttempt {
 
     private long weight;
 
+    /** Whether some of the lost records are ones that packs replace. */
+    private boolean losesMoments;
+
     /** The last position of the journal, before the repair appends its own records. */
     private long journalEnd;
 
@@ -391,7 +394,15 @@ final class RepairAttempt {
             throw new CannotException("The repaired store cannot be verified: " + after.unknown());
         }
         return new RepairPlan(
-                folder, steps, losses, lost, restored, after, after.isDamaged() ? Long.MAX_VALUE : weight, site);
+                folder,
+                steps,
+                losses,
+                lost,
+                restored,
+                after,
+                after.isDamaged() ? Long.MAX_VALUE : weight,
+                losesMoments,
+                site);
     }
 
     private List<Identity> salvageObjects(Store store) {
@@ -400,6 +411,7 @@ final class RepairAttempt {
         // The number of objects that a gap affects is unknown, so its length serves as the estimate.
         lostRecords.forEach((first, last) -> {
             long from = Math.max(first, packs.position() + 1);
+            losesMoments |= first < from;
             if (from <= last) {
                 lose(
                         last - from + 1,

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param restored the damaged files whose data comes from a copy, each with the number of the backup; 0 for a site
  * @param after the state of the store once the repair is committed
  * @param weight the estimated number of objects that lose data, used to compare plans
+ * @param losesMoments whether records are lost that packs replace, and that only a point-in-time restore needs
  * @param site the address of the site that the store is shipped to; empty if there is none
  */
 public record RepairPlan(
@@ -30,6 +31,7 @@ public record RepairPlan(
         Map<String, Long> restored,
         Findings after,
         long weight,
+        boolean losesMoments,
         String site) {
     /** Returns whether the repaired store has all acknowledged data. */
     public boolean isLossless() {
@@ -42,9 +44,16 @@ public record RepairPlan(
         steps.forEach(each -> out.println("- " + each));
         staged.discarded().forEach(each -> out.println("- " + each + " is set aside as " + each + ".damaged"));
         losses.forEach(each -> out.println("- " + each));
+        if (losesMoments) {
+            out.println(
+                    "- some records that packs replace are unreadable: the store cannot be restored to their moments");
+        }
         if (isLossless()) {
-            out.println("- nothing is lost");
-        } else if (!site.isEmpty() && (from == null || !from.absolute().equals(site))) {
+            out.println(losesMoments ? "- no object loses data" : "- nothing is lost");
+        }
+        if ((losesMoments || !isLossless())
+                && !site.isEmpty()
+                && (from == null || !from.absolute().equals(site))) {
             out.println("Its site may have the lost data, until the application ships this repair. Try first: --from "
                     + Texts.argument(site));
         }
@@ -57,6 +66,7 @@ public record RepairPlan(
         map.put("steps", steps);
         map.put("files", staged.discarded());
         map.put("losses", losses);
+        map.put("losesMoments", losesMoments);
         return map;
     }
 }

@@ -660,6 +660,22 @@ class AfterRestoreTest {
     }
 
     @Test
+    void planThatLosesOnlyEarlierMoments_namesTheSite() throws IOException {
+        Moment moment = sellTwice(2);
+        service.serve(Shops::compact);
+        Files.delete(files(service.folder, ".log").get(0));
+
+        assertThat(service.reknit(1, "verify", service.folder, "--from", service.backups))
+                .contains("cannot be restored to their moments", "Try first: --from " + service.site)
+                .doesNotContain("nothing is lost");
+        assertThat(service.reknit(0, "repair", service.folder, "--from", service.site, "--yes"))
+                .contains("nothing is lost");
+        service.assertStartsAndShips();
+        backUp();
+        assertRestores(moment, service.backups);
+    }
+
+    @Test
     void repairWithLosses_leavesTheGoodStateAtTheSiteOverRestarts() throws IOException {
         service.serve(() -> {
             service.shops.sellInAll(30);
