@@ -30,6 +30,12 @@
             <artifactId>guava</artifactId>
             <version>33.5.0-jre</version>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-weaver</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
         <!-- Only built before; what the killed processes see is the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -14,18 +14,31 @@ public interface Shipping {
         STAMP,
         TAG,
         NOTE,
+        DECLARE,
+        /** Gives the parcel new parts. */
+        REPACK,
         LABEL,
         SCAN_ATOMICALLY,
         OVERWRITE,
         DUPLICATE,
         MOVE,
         MOVE_AND_SCAN,
+        /** Changes the parcel on its way, or gives it new parts, in one transaction. */
+        MOVE_AND_CHANGE,
         HAND_OVER,
+        /** Changes the parcel, or gives it new parts, between two journaled calls. */
+        CHANGE_AND_HAND_OVER,
+        /** Takes the parcel out, changes it outside of calls, and puts it back. */
+        INSPECT,
         RETURN,
         /** Moves all parcels to the other depot, and then removes the first depot. */
         CLOSE,
         /** Like {@link #CLOSE}, but the parcels are taken from the already removed object. */
         SALVAGE,
+        /** Takes the parcel out and releases its depot, before it changes the parcel and hands it over. */
+        DETOUR,
+        /** Like {@link #DETOUR}, but the transaction that stores the parcel changes it. */
+        DETOUR_AND_CHANGE,
         RELEASE,
         CHECKPOINT
     }

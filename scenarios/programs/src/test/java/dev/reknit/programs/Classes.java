@@ -9,23 +9,24 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The ordinary classes, loaded apart from a folder or jar of their own: as the compiler wrote them, or woven. */
 final class Classes extends URLClassLoader {
     private final UnaryOperator<String> constants;
 
-    /** Gives the name of the file for that of a class. */
-    private final UnaryOperator<String> files;
-
-    private Classes(URL place, UnaryOperator<String> constants, UnaryOperator<String> files) {
-        super(new URL[] {place}, Classes.class.getClassLoader());
+    private Classes(URL[] places, UnaryOperator<String> constants) {
+        super(places, Classes.class.getClassLoader());
         this.constants = constants;
-        this.files = files;
     }
 
-    static Classes in(Path place) {
+    static Classes in(Path... places) {
+        return new Classes(Stream.of(places).map(Classes::url).toArray(URL[]::new), UnaryOperator.identity());
+    }
+
+    private static URL url(Path place) {
         try {
-            return new Classes(place.toUri().toURL(), UnaryOperator.identity(), UnaryOperator.identity());
+            return place.toUri().toURL();
         } catch (MalformedURLException impossible) {
             throw new AssertionError(impossible);
         }
@@ -33,20 +34,12 @@ final class Classes extends URLClassLoader {
 
     /** The same classes, with an entry of their constant pools replaced by one of equal length. */
     Classes replacing(String constant, String replacement) {
-        return new Classes(getURLs()[0], bytes -> constants.apply(bytes).replace(constant, replacement), files);
-    }
-
-    /** A release in which a part of all names is replaced by one of equal length. It lacks the classes of all others. */
-    Classes renaming(String part, String replacement) {
-        return new Classes(
-                getURLs()[0],
-                bytes -> constants.apply(bytes).replace(part, replacement),
-                name -> name.contains(replacement) ? name.replace(replacement, part) : name.replace(part, "absent"));
+        return new Classes(getURLs(), bytes -> constants.apply(bytes).replace(constant, replacement));
     }
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        URL file = findResource(files.apply(name).replace('.', '/') + ".class");
+        URL file = findResource(name.replace('.', '/') + ".class");
         if (file == null) {
             throw new ClassNotFoundException(name);
         }
@@ -61,13 +54,13 @@ final class Classes extends URLClassLoader {
 
     /** A new run of the program that uses all of them. */
     Program everyday() {
-        return (Program) make("Everyday");
+        return (Program) make("everyday.Everyday");
     }
 
-    /** A new object of one of them. */
+    /** Creates an object of a class, whose name is relative to {@code com.acme}. */
     Object make(String name) {
         try {
-            return loadClass("com.acme.everyday." + name).getConstructor().newInstance();
+            return loadClass("com.acme." + name).getConstructor().newInstance();
         } catch (ReflectiveOperationException broken) {
             throw new AssertionError(broken);
         }

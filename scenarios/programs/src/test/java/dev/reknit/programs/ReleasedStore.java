@@ -67,8 +67,8 @@ final class ReleasedStore {
             SimulatedDisk disk = new SimulatedDisk();
             List<String> states = new ArrayList<>();
             states.addAll(write(woven.everyday(), everydays(woven), disk, form, 2));
-            write((Program) woven.make("Moves"), List.of(0), disk, form, 1);
-            states.addAll(write((Program) woven.make("Moves"), List.of(1), disk, form, 1));
+            write((Program) woven.make("everyday.Moves"), List.of(0), disk, form, 1);
+            states.addAll(write((Program) woven.make("everyday.Moves"), List.of(1), disk, form, 1));
             Path folder =
                     Files.createDirectories(Path.of(arguments[1], form.name().toLowerCase(java.util.Locale.ROOT)));
             for (Map.Entry<String, byte[]> each : disk.files().entrySet()) {

@@ -47,7 +47,7 @@ class ReleasedTest {
         for (int each : objects) {
             assertThat(found.get(each)).isEqualTo(states.get(each));
         }
-        assertThat(open((Program) classes.make("Moves"), List.of(1), disk, form))
+        assertThat(open((Program) classes.make("everyday.Moves"), List.of(1), disk, form))
                 .containsValue(states.get(objects.size()));
     }
 
@@ -86,6 +86,6 @@ class ReleasedTest {
 
     @SuppressWarnings("unchecked")
     private static List<String> policies(Classes classes) {
-        return ((Supplier<List<String>>) classes.make("Calls")).get();
+        return ((Supplier<List<String>>) classes.make("everyday.Calls")).get();
     }
 }

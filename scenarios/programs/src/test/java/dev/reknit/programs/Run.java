@@ -103,6 +103,13 @@ final class Run implements AutoCloseable, Player.Listener {
         return disk.isStruck() || !broken.isEmpty();
     }
 
+    /** Checks that nothing has been logged as a warning or error, unless the machine has gone down. */
+    void assertNoWarnings() {
+        if (!disk.isStruck()) {
+            Warnings.assertNone(events, each -> false);
+        }
+    }
+
     /** Ends in good order, if the machine lets it. */
     void end() {
         Stores.of(environment).close();

@@ -3,6 +3,7 @@ package dev.reknit.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.programs.ShippingTrial.Size;
+import dev.reknit.runtime.state.Verification.Level;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 /** Random programs with moves, removal, passivation, reflective copies, library collections and three releases; see {@link ShippingTrial}. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class ShippingTest {
-    static final Size SMALL = new Size(3, 0, 3, 12, 4);
+    static final Size SMALL = new Size(3, 0, 3, 12, 4, Level.STRICT);
 
     private static final int SCALE = Integer.getInteger("shipping", Boolean.getBoolean("reknit.slow") ? 40 : 1);
 
@@ -24,12 +25,21 @@ class ShippingTest {
 
     @Test
     void largeStates() throws InterruptedException {
-        run(SCALE, new Size(3, 70, 3, 6, 2));
+        run(SCALE, new Size(3, 70, 3, 6, 2, Level.STRICT));
+    }
+
+    /** Verification reads the whole state in each call, and its fallback comparisons differ from those in production. */
+    @Test
+    void withoutVerification() throws InterruptedException {
+        run(4 * SCALE, new Size(3, 0, 2, 25, 4, Level.OFF));
+        run(2 * SCALE, new Size(3, 70, 2, 25, 3, Level.OFF));
     }
 
     @Test
     void manyObjectsAndThreads_withCompaction() throws InterruptedException {
-        assertThat(run(SCALE, new Size(40, 3, 16, 20, 3))).as("compacted").isTrue();
+        assertThat(run(SCALE, new Size(40, 3, 16, 20, 3, Level.STRICT)))
+                .as("compacted")
+                .isTrue();
     }
 
     /** Returns whether any store was compacted. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.programs.Shipping.Call;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.FolderStore;
@@ -13,32 +15,38 @@ import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 
 /**
- * One random program that moves, copies and changes parcels, with verification on and fallback comparisons off. Each
- * run uses one of three releases, and must find what a plain twin has that was never restarted.
+ * One random program that moves, copies and changes parcels. Each
+ * run uses one of the {@link ShippingReleases}, and must find what a plain twin has that was never restarted.
  */
 final class ShippingTrial {
-    private static final int RELEASES = 3;
+    private static final int RELEASES = ShippingReleases.COUNT;
     private static final int COMMUTING = Call.RETURN.ordinal() + 1;
-    private static final List<Classes> WOVEN = List.of(release(1), release(2), release(3));
+    private static final List<Classes> WOVEN = ShippingReleases.load();
 
     private final Random random;
     private final Size size;
     private final SimulatedDisk disk = new SimulatedDisk();
-    private final Shipping twin = (Shipping) Version.OF_THIS_BUILD.plain().make("Carrier");
+    private final Shipping twin = (Shipping) Version.OF_THIS_BUILD.plain().make("shipping.Carrier");
 
     /** The depot of each parcel that takes part. */
     private final Map<Integer, String> places = new TreeMap<>();
 
     /** For each parcel, the labels of all releases. */
     private final Map<Integer, int[]> labels = new HashMap<>();
+
+    /** The depots that this run has closed. */
+    private final Set<String> closed = new HashSet<>();
 
     private int lastId;
     private int release;
@@ -49,7 +57,7 @@ final class ShippingTrial {
      * @param filling how many parcels each depot has besides, which only move when it is closed
      * @param steps how many calls each thread makes at a time
      */
-    record Size(int depots, int filling, int threads, int steps, int runs) {}
+    record Size(int depots, int filling, int threads, int steps, int runs, Verification.Level verification) {}
 
     private record Drawn(Call call, String depot, String other, int parcel, int value, boolean fails) {
         void makeOn(Shipping program) {
@@ -62,19 +70,16 @@ final class ShippingTrial {
         this.size = size;
     }
 
-    private static Classes release(int number) {
-        return Version.OF_THIS_BUILD.woven().renaming("abel1", "abel" + number);
-    }
-
     /** Throws an {@link AssertionError} where a promise is broken. */
     void run() throws Throwable {
         for (int run = 0; run <= size.runs; run++) {
             release = random.nextInt(RELEASES);
+            closed.clear();
             Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
             RecordedEvents events = new RecordedEvents();
             environment.add(events);
             try (Environment.Binding bound = environment.bind();
-                    Environment.Binding strict = Verification.enable(environment, Verification.Level.STRICT)) {
+                    Environment.Binding verified = Verification.enable(environment, size.verification)) {
                 run(environment, events, run);
             }
         }
@@ -89,7 +94,7 @@ final class ShippingTrial {
         environment.configuration().set("reknit.store.default.maxLogBytes", "65536");
         environment.configuration().set("reknit.store.default.cacheBytes", random.nextBoolean() ? "0" : "1000000");
         Stores.of(environment).bind(Stores.DEFAULT, FolderStore.open(disk.open(), Run.SETTINGS));
-        Shipping program = (Shipping) WOVEN.get(release).make("Carrier");
+        Shipping program = (Shipping) WOVEN.get(release).make("shipping.Carrier");
         program.useStore();
         boolean isKilled = true;
         try {
@@ -113,11 +118,17 @@ final class ShippingTrial {
         }
     }
 
-    private static void assertNoFaults(RecordedEvents events) {
-        assertThat(events.withCode(StoreCode.COMPACTION_FAILED)).isEmpty();
-        assertThat(events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
-        // The context class loader has the plain twin's classes.
-        assertThat(events.withCode(StoreCode.RECOVERY_CLASS_NOT_WOVEN)).isEmpty();
+    private void assertNoFaults(RecordedEvents events) {
+        Warnings.assertNone(events, this::isExpected);
+    }
+
+    /** A release lacks the labels of the others, and a depot shares its parcels while it is being closed. */
+    private boolean isExpected(Event event) {
+        if (event instanceof RecoveryEvent.UnknownFields unknown) {
+            return Stream.of(unknown.fields().split(", ")).allMatch(each -> each.matches(".*\\.label\\d"));
+        }
+        return event.eventCode() == StoreCode.STATE_SHARED
+                && closed.stream().anyMatch(each -> event.toString().contains(each + "\\\""));
     }
 
     private void end(Environment environment, boolean isKilled) {
@@ -210,6 +221,9 @@ final class ShippingTrial {
     }
 
     private void follow(Drawn drawn, List<Integer> parcels) {
+        if (drawn.call == Call.CLOSE) {
+            closed.add(drawn.depot);
+        }
         switch (drawn.call) {
             case CREATE, DUPLICATE -> {
                 parcels.add(drawn.value);
@@ -222,7 +236,8 @@ final class ShippingTrial {
             }
             case LABEL -> labels.get(drawn.parcel)[release] = drawn.value;
             case OVERWRITE -> labels.get(drawn.parcel)[release] = 0;
-            case MOVE, MOVE_AND_SCAN, HAND_OVER -> places.put(drawn.parcel, drawn.other);
+            case MOVE, MOVE_AND_SCAN, MOVE_AND_CHANGE, HAND_OVER, CHANGE_AND_HAND_OVER, DETOUR, DETOUR_AND_CHANGE ->
+                places.put(drawn.parcel, drawn.other);
             case CLOSE, SALVAGE ->
                 places.replaceAll((parcel, depot) -> depot.equals(drawn.depot) ? drawn.other : depot);
             default -> {}

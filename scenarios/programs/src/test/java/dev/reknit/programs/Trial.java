@@ -71,6 +71,7 @@ final class Trial {
                 run.states(plan.objects()).forEach(this::compare);
             }
             over = leg.end() == Leg.End.IN_GOOD_ORDER && !disk.isStruck() && end(run);
+            run.assertNoWarnings();
             return true;
         } finally {
             if (!over) {

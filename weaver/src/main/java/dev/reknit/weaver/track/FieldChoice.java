@@ -3,9 +3,11 @@ package dev.reknit.weaver.track;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.weaver.check.state.State;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -88,27 +90,38 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
     }
 
     /** Returns whether a field may refer, directly or indirectly, to an object that cannot report its changes. */
-    boolean hasPart(FieldModel field) {
+    boolean hasPart(ClassModel holder, FieldModel field) {
         String descriptor = field.descriptor();
         if (!isUncertain(field)) {
             return descriptor.startsWith("[");
         }
         String name = Type.getType(descriptor).getInternalName();
         return RawClassFile.isPlatform(name)
-                || index.find(name).filter(this::reportsOwnWrites).isEmpty();
+                || index.find(name)
+                        .filter(each -> reportsOwnWrites(each, holder))
+                        .isEmpty();
     }
 
     /**
-     * Returns whether only a class's own code can change its instances. A record is not woven, so it cannot report that
-     * a mutable component was read.
+     * Returns whether only a class's own, woven code can change its instances. A record is not woven, so it cannot report
+     * that a mutable component was read.
      */
-    private boolean reportsOwnWrites(ClassModel type) {
+    private boolean reportsOwnWrites(ClassModel type, ClassModel holder) {
         if ("java/lang/Record".equals(type.superName())) {
             return type.fields().stream().allMatch(each -> each.isStatic() || isShared(each.descriptor()));
         }
         return (type.access() & Opcodes.ACC_ABSTRACT) == 0
                 && "java/lang/Object".equals(type.superName())
-                && type.fields().stream().filter(State::has).allMatch(FieldChoice::isPrivate);
+                && type.fields().stream().filter(State::has).allMatch(FieldChoice::isPrivate)
+                && (Application.isWovenAsState(type) || isWovenWith(type, holder));
+    }
+
+    /** Returns whether a class is in the same module as its holder. A class of any other module may stay unwoven. */
+    private boolean isWovenWith(ClassModel type, ClassModel holder) {
+        Origin origin = index.origin(type.name());
+        return !origin.isOutOfReach()
+                && origin.kind() != Origin.Kind.BUNDLE
+                && origin.equals(index.origin(holder.name()));
     }
 
     /**

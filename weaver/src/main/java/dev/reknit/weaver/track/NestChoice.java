@@ -92,7 +92,7 @@ final class NestChoice {
                 .collect(Collectors.toSet());
         List<FieldModel> copied = fields.copied(type);
         Set<String> parts = Stream.concat(logged.stream(), copied.stream())
-                .filter(fields::hasPart)
+                .filter(each -> fields.hasPart(type, each))
                 .map(FieldModel::name)
                 .collect(Collectors.toSet());
         return new TrackedClass(type.name(), superclass, level, logged, copied, uncertain, parts);

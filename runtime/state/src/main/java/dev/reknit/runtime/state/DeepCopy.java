@@ -103,10 +103,10 @@ final class DeepCopy {
         /** The number under which the object is stored; 0 if it has none. */
         long number;
 
-        /** The transient fields that are not saved, that nothing declares as dispensable, and that hold a value. */
+        /** The transient fields that hold a value which recovery has to provide. */
         List<Field> setTransients = List.of();
 
-        /** As {@link #setTransients}, for those that are null, 0 or false. */
+        /** The transient fields that are null, 0 or false. */
         List<Field> unsetTransients = List.of();
 
         /** Whether its class is the application's. */
@@ -178,13 +178,9 @@ final class DeepCopy {
                     && field.trySetAccessible();
         }
 
-        /**
-         * Returns whether a field is transient, and its class relies on its value. A woven class declares the opposite
-         * by {@link Ephemeral}. Other classes cannot, but they cannot compute a final field again either.
-         */
+        /** Returns whether a field is transient, and no serialized form can restore it. */
         private static boolean needsRecovery(Field field, boolean hasForm) {
-            return Modifier.isTransient(field.getModifiers())
-                    && (isWoven(field.getDeclaringClass()) || (Modifier.isFinal(field.getModifiers()) && !hasForm));
+            return Modifier.isTransient(field.getModifiers()) && (!hasForm || isWoven(field.getDeclaringClass()));
         }
 
         private static boolean isWoven(Class<?> type) {
@@ -365,7 +361,10 @@ final class DeepCopy {
             boolean isInherited = hasContents && isForeign(each.getDeclaringClass());
             boolean isResource =
                     object instanceof AutoCloseable || AutoCloseable.class.isAssignableFrom(each.getType());
-            if ((!isTransient || (isLibrary && !isResource)) && !isInherited) {
+            // An unwoven class that is not serializable saves its transient fields. Those that are not final may be
+            // caches.
+            boolean isSaved = isForeign && Modifier.isFinal(each.getModifiers()) && !(object instanceof Serializable);
+            if ((!isTransient || ((isLibrary || isSaved) && !isResource)) && !isInherited) {
                 Object value = object == root && rootFields != null
                         ? rootFields.get(each.getDeclaringClass().getName() + '.' + each.getName())
                         : each.get(object);
@@ -377,8 +376,10 @@ final class DeepCopy {
             node.setTransients = new ArrayList<>();
             node.unsetTransients = new ArrayList<>();
             for (Field each : layout.transients) {
-                if (Modifier.isFinal(each.getModifiers()) || canDeclare(each.getDeclaringClass())) {
-                    (isSet(each, object) ? node.setTransients : node.unsetTransients).add(each);
+                if (!isSet(each, object)) {
+                    node.unsetTransients.add(each);
+                } else if (isNeeded(each, each.get(object))) {
+                    node.setTransients.add(each);
                 }
             }
         }
@@ -391,11 +392,15 @@ final class DeepCopy {
     }
 
     /**
-     * Returns whether the authors of a woven class can annotate its fields. They cannot if only the agent has woven it,
-     * from the jar of a library.
+     * Returns whether the loss of a transient field's value is an error. The application declares its caches by
+     * {@link Ephemeral}. A library cannot, so only final fields and references to saved objects count there.
      */
-    private boolean canDeclare(Class<?> woven) {
-        return LAYOUTS.get(woven).source.equals(application) || USES_REKNIT.get(woven);
+    private boolean isNeeded(Field field, @Nullable Object value) {
+        Class<?> owner = field.getDeclaringClass();
+        return Modifier.isFinal(field.getModifiers())
+                || LAYOUTS.get(owner).source.equals(application)
+                || USES_REKNIT.get(owner)
+                || (value != null && numbers.applyAsLong(value) != 0);
     }
 
     private static boolean isSet(Field field, Object holder) throws IllegalAccessException {

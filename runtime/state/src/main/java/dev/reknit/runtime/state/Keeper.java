@@ -365,6 +365,11 @@ public abstract class Keeper {
         return keeper != null && keeper.numberIn(claim) != 0;
     }
 
+    /** Notes that the application has released or deleted the state, so that its parts cause no warning as orphans. */
+    public final void giveUp() {
+        Orphans.givenUp(id);
+    }
+
     /** Unregisters this keeper, so that other keepers may claim its objects. */
     public final void retire() {
         ALL.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
@@ -406,7 +411,7 @@ public abstract class Keeper {
         } else if (keeper != null) {
             keeper.told(object);
         } else if (mark < 0 && (mark & NUMBERS) != 0 && wasIssued(bound(object, mark))) {
-            Orphans.report(object);
+            Orphans.report(object, keeper(bound(object, mark)));
         }
     }
 

@@ -149,7 +149,7 @@ public final class Verification {
     private static AssertionError transientLost(Object call, String path, Field field) {
         Class<?> owner = field.getDeclaringClass();
         String remedy = Libraries.isLibrary(owner)
-                ? "Remove transient, or weave " + owner.getName()
+                ? "Remove transient to save it, or mark it @Ephemeral if it may be lost"
                 : "Remove transient to save it, set it in an @AfterRecovery method of " + owner.getSimpleName()
                         + ", or mark it @Ephemeral if it may be lost";
         return failure(call, path, path + " is transient, and would be unset after recovery", remedy, null);

@@ -67,6 +67,12 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Null unless other processes change the object too. */
     private @Nullable ForeignChanges foreign;
 
+    /** Whether the stored state was deleted, so that no part belongs to it any more. */
+    private volatile boolean isDeleted;
+
+    /** Null until a part is written after the object was closed. */
+    private volatile @Nullable ClosedParts closedParts;
+
     public UnsavedState(ObjectContext object, JournalMode mode, ChangeListener listener) {
         binding = new StateBinding(object, mode, listener);
         pending = new PendingChanges(table.keeper(), binding);
@@ -122,11 +128,19 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         reflected.close();
     }
 
+    /** Notes that the application has released or deleted the object, and may use its parts elsewhere. Any thread. */
+    public void givenUp(boolean deleted) {
+        if (deleted) {
+            isDeleted = true;
+        }
+        table.keeper().giveUp();
+    }
+
     // ---- reports of write barriers, on any thread
 
     @Override
     public void written(Object object) {
-        if (!isCatchingUp()) {
+        if (!isCatchingUp() && !hasLeftClosed(object)) {
             pending.outsideWrites().add(object);
             changedOutside();
         }
@@ -141,6 +155,9 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         if (isCatchingUp()) {
             return true;
         }
+        if (hasLeftClosed(collection)) {
+            return false;
+        }
         boolean added = pending.outsideWrites().add(collection, key);
         if (added) {
             changedOutside();
@@ -154,6 +171,23 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             pending.outsideWrites().addShared(part);
             changedOutside();
         }
+    }
+
+    /** Returns whether the object is closed, and a part is no longer in its state. */
+    private boolean hasLeftClosed(Object part) {
+        Object self = isClosed() ? object().object() : null;
+        if (self == null || !(part instanceof Marked marked) || !table.keeper().keeps(marked)) {
+            return false;
+        }
+        if (isDeleted) {
+            return part != self;
+        }
+        ClosedParts known = closedParts;
+        if (known == null) {
+            known = new ClosedParts(self, table.keeper());
+            closedParts = known;
+        }
+        return !known.mayHave(marked);
     }
 
     private void changedOutside() {

@@ -139,6 +139,7 @@ public final class DurableObject {
             throw unsaved;
         }
         end(why);
+        unsaved().givenUp(false);
         store.claims().leave(this);
         if (wasReady) {
             context.extensions().forEach(ObjectExtension::released);
@@ -149,6 +150,7 @@ public final class DurableObject {
     /** Rejects all further changes, because the stored state is about to be deleted. Waits for a running call. */
     public void delete() {
         context.fenceAndClose(context + " was deleted; construct another object to start from the initial state");
+        unsaved().givenUp(true);
     }
 
     /**

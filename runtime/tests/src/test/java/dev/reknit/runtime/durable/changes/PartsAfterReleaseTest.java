@@ -7,12 +7,16 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.scenario.Garbage;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A part is changed when the object that had it was released. */
@@ -33,6 +37,11 @@ class PartsAfterReleaseTest {
         Line add() {
             lines.add(new Line());
             return lines.get(0);
+        }
+
+        @Journaled
+        Line take() {
+            return lines.remove(0);
         }
     }
 
@@ -70,6 +79,27 @@ class PartsAfterReleaseTest {
 
         try (World ignored = new World(disk)) {
             assertThat(new Orders().lines.get(0).count).isEqualTo(2);
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void partThatHasLeft_isChangedWithoutAWarning_alsoAfterItsOwnerIsCollected() {
+        try (World world = new World(disk)) {
+            Cart cart = new Cart();
+            cart.add();
+            cart.add();
+            Line first = cart.take();
+            Line second = cart.take();
+            Checkpoints.release(cart);
+            first.count++;
+            WeakReference<Object> keeper =
+                    new WeakReference<>(DurableObject.of(cart).unsaved().table().keeper());
+            cart = null;
+            Garbage.awaitCollected(keeper);
+            second.count++;
+
+            assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
         }
     }
 

@@ -1,4 +1,4 @@
-package com.acme.everyday;
+package com.acme.shipping;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -12,10 +12,12 @@ final class Copier {
 
     private static void copy(Object from, Object to) {
         try {
-            for (Field each : from.getClass().getDeclaredFields()) {
-                if (!Modifier.isStatic(each.getModifiers())) {
-                    each.setAccessible(true);
-                    each.set(to, each.get(from));
+            for (Class<?> level = from.getClass(); level != null; level = level.getSuperclass()) {
+                for (Field each : level.getDeclaredFields()) {
+                    if (!Modifier.isStatic(each.getModifiers())) {
+                        each.setAccessible(true);
+                        each.set(to, each.get(from));
+                    }
                 }
             }
         } catch (IllegalAccessException failure) {

@@ -1,4 +1,4 @@
-package com.acme.everyday;
+package com.acme.shipping;
 
 /**
  * The label class of one release. Each release has its own label class, and lacks the classes and fields of the other

@@ -1,4 +1,4 @@
-package com.acme.everyday;
+package com.acme.shipping;
 
 import dev.reknit.Atomic;
 import dev.reknit.programs.Shipping;
@@ -30,7 +30,19 @@ public final class Carrier implements Shipping {
         switch (call) {
             case SCAN_ATOMICALLY -> scan(from, parcel, fails);
             case MOVE, MOVE_AND_SCAN -> move(from, depot(other), parcel, call == Call.MOVE_AND_SCAN, fails);
+            case MOVE_AND_CHANGE -> moveAndChange(from, depot(other), parcel, value, fails);
             case HAND_OVER -> depot(other).in(parcel, from.out(parcel));
+            case CHANGE_AND_HAND_OVER -> depot(other).in(parcel, changed(from.out(parcel), value));
+            case INSPECT -> from.in(parcel, changed(from.out(parcel), value));
+            case DETOUR, DETOUR_AND_CHANGE -> {
+                Parcel moved = from.out(parcel);
+                save(from, true);
+                if (call == Call.DETOUR) {
+                    depot(other).in(parcel, changed(moved, value));
+                } else {
+                    storeChanged(depot(other), parcel, moved, value);
+                }
+            }
             case RETURN -> {
                 Depot to = depot(other);
                 to.in(parcel, from.out(parcel));
@@ -72,6 +84,33 @@ public final class Carrier implements Shipping {
         }
         to.in(parcel, from.out(parcel));
         to.change(scans ? Call.SCAN : Call.RESCAN, parcel, 0, fails);
+    }
+
+    @Atomic(lockTimeout = 600)
+    private static void moveAndChange(Depot from, Depot to, int parcel, int value, boolean fails) {
+        to.in(parcel, changed(from.out(parcel), value));
+        if (fails) {
+            throw new Refused("as drawn");
+        }
+    }
+
+    @Atomic(lockTimeout = 600)
+    private static void storeChanged(Depot to, int id, Parcel parcel, int value) {
+        to.in(id, changed(parcel, value));
+    }
+
+    private static Parcel changed(Parcel parcel, int value) {
+        if (value % 2 == 0) {
+            parcel.repack();
+        }
+        switch (value / 2 % 5) {
+            case 0 -> parcel.scan("road");
+            case 1 -> parcel.measure(value);
+            case 2 -> parcel.stamp(value);
+            case 3 -> parcel.note(value);
+            default -> parcel.declare(value);
+        }
+        return parcel;
     }
 
     @Atomic(lockTimeout = 600)

@@ -1,5 +1,6 @@
-package com.acme.everyday;
+package com.acme.shipping;
 
+import com.acme.customs.Declaration;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBiMap;
@@ -7,19 +8,16 @@ import com.google.common.collect.Multimap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Has tracked parts, untracked ones, and collections of a library. */
+/** Has tracked parts, untracked ones, collections of a library, and objects of another module. */
 @SuppressWarnings("JavaUtilDate")
-final class Parcel {
-    private int weight;
-    private List<String> scans = new ArrayList<>();
+final class Parcel extends Tier2 {
     private Set<Integer> tags = new TreeSet<>();
-    private int[] sizes = new int[3];
+    private Declaration declaration = new Declaration();
     private Date stamp = new Date(0);
     private Multimap<Integer, Integer> notes = ArrayListMultimap.create();
     private BiMap<Integer, String> codes = HashBiMap.create();
@@ -62,6 +60,10 @@ final class Parcel {
         codes.forcePut(note % 4, "code " + note % 5);
     }
 
+    void declare(int value) {
+        declaration.declare(value);
+    }
+
     void print(int value) {
         if (label1 == null) {
             label1 = new Label1();
@@ -75,18 +77,24 @@ final class Parcel {
 
     /** Replaces the parts that a shallow copy shares with its original, so that this parcel has its own copies. */
     void detach() {
+        repack();
+        label1 = null;
+    }
+
+    /** Replaces its parts with new, equal ones. */
+    void repack() {
+        declaration = declaration.copy();
         scans = new ArrayList<>(scans);
         tags = new TreeSet<>(tags);
         sizes = sizes.clone();
         stamp = new Date(stamp.getTime());
         notes = ArrayListMultimap.create(notes);
         codes = HashBiMap.create(codes);
-        label1 = null;
     }
 
     @Override
     public String toString() {
         return weight + " " + scans + " " + tags + " " + Arrays.toString(sizes) + " " + stamp.getTime() + " "
-                + new TreeMap<>(notes.asMap()) + " " + new TreeMap<>(codes);
+                + new TreeMap<>(notes.asMap()) + " " + new TreeMap<>(codes) + " " + declaration;
     }
 }

@@ -1,4 +1,4 @@
-package com.acme.everyday;
+package com.acme.shipping;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
@@ -66,6 +66,8 @@ class Depot {
             case STAMP -> parcel.stamp(value);
             case TAG -> parcel.tag(value);
             case NOTE -> parcel.note(value);
+            case DECLARE -> parcel.declare(value);
+            case REPACK -> parcel.repack();
             case LABEL -> parcel.print(value);
             case OVERWRITE -> {
                 Parcel draft = new Parcel();

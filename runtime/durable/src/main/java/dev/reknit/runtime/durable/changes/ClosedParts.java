@@ -1,0 +1,53 @@
+package dev.reknit.runtime.durable.changes;
+
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.encoding.write.NumberSet;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.UndoLog;
+
+/**
+ * The tracked parts of a closed object. A part keeps its mark when it leaves the state, so only a search shows whether a
+ * later write changes the closed object. Immutable.
+ */
+final class ClosedParts {
+    private final Keeper keeper;
+    private final NumberSet numbers = new NumberSet();
+    private boolean hasUnnumbered;
+    private boolean isIncomplete;
+
+    /** Searches the state. Needs no lock, since it uses a table of its own. */
+    ClosedParts(Object self, Keeper keeper) {
+        this.keeper = keeper;
+        UndoLog paused = UndoLog.pause();
+        try {
+            GraphWalk walk = new GraphWalk(ObjectTable.lookingOn(), self);
+            while (!walk.isDone()) {
+                if (walk.next() instanceof Marked part && keeper.keeps(part)) {
+                    add(keeper.number(part));
+                }
+                boolean unused = walk.read();
+            }
+            isIncomplete = walk.isIncomplete();
+        } catch (RuntimeException changing) {
+            isIncomplete = true;
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    private void add(long number) {
+        if (number == 0) {
+            hasUnnumbered = true;
+        } else {
+            numbers.add(number);
+        }
+    }
+
+    /** Returns false if an object is known to have left the state. */
+    boolean mayHave(Marked part) {
+        long number = keeper.number(part);
+        return isIncomplete || (number == 0 ? hasUnnumbered : numbers.has(number));
+    }
+}
