@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the application's classes before one class loader defines them, so that a class of checkpointed state is woven
  * even if it loads before its owner.
  *
- * <p>The application's classes are those in folders, and those in jars that share their package with the main class:
- * all of {@code com.acme} for {@code com.acme.shop.Main}. Libraries are not read. The option {@code scan} replaces this
+ * <p>Reading all jars would slow down the start. So the scan reads folders, the classes that the option {@code state}
+ * selects, and in jars the parent package of the main class: all of {@code com.acme} for {@code com.acme.shop.Main}.
+ * A state class that it misses is saved without tracking, and is reported. The option {@code scan} replaces this
  * choice. Thread-safe: threads that arrive during a scan repeat it, because waiting while they hold the loader's lock
  * could deadlock.
  */
@@ -120,7 +121,7 @@ final class ClassScan {
             if (!scanned.contains(each) && (root != null || each.isDirectory())) {
                 Place place = Place.at(each);
                 List<String> covered = new ArrayList<>();
-                for (String name : place.classes(root == null ? "" : root)) {
+                for (String name : place.classes(root == null ? "" : root, options)) {
                     if (options.covers(name) && !WeavingTransformer.isReknit(name)) {
                         covered.add(name);
                     }

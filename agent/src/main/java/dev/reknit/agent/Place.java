@@ -61,19 +61,24 @@ final class Place {
     }
 
     /**
-     * Returns the internal names of all classes of a folder, or of a jar's classes in one package and below it.
+     * Returns the internal names of all classes of a folder, or of a jar's classes in one package and below it
+     * and of those that the option {@code state} selects.
      *
      * @param inJar ends with a slash; empty for the unnamed package alone
      */
-    List<String> classes(String inJar) {
+    List<String> classes(String inJar, Options options) {
         List<String> names = new ArrayList<>();
         if (folder != null) {
             addClasses(folder.toFile(), "", names, MAX_MISSES);
         } else if (jar != null) {
             for (Enumeration<JarEntry> all = jar.entries(); all.hasMoreElements(); ) {
                 String path = all.nextElement().getName();
-                if (path.endsWith(SUFFIX) && (inJar.isEmpty() ? path.indexOf('/') < 0 : path.startsWith(inJar))) {
-                    names.add(path.substring(0, path.length() - SUFFIX.length()));
+                if (path.endsWith(SUFFIX)) {
+                    boolean isInPackage = inJar.isEmpty() ? path.indexOf('/') < 0 : path.startsWith(inJar);
+                    String name = path.substring(0, path.length() - SUFFIX.length());
+                    if (isInPackage || options.isState(name)) {
+                        names.add(name);
+                    }
                 }
             }
         }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -48,7 +49,8 @@ class PlaceTest {
             Files.createDirectories(folder.resolve(each + "com/acme"));
             Files.write(folder.resolve(each + NAME + ".class"), expected());
         }
-        assertThat(Place.at(folder.toFile()).classes("")).containsExactly(NAME);
+        assertThat(Place.at(folder.toFile()).classes("", Options.parse("", new Properties())))
+                .containsExactly(NAME);
     }
 
     @Test
@@ -62,7 +64,8 @@ class PlaceTest {
         Files.createSymbolicLink(data.resolve("left"), data);
         Files.createSymbolicLink(data.resolve("right"), data);
 
-        assertThat(Place.at(root.toFile()).classes("")).containsExactly(NAME);
+        assertThat(Place.at(root.toFile()).classes("", Options.parse("", new Properties())))
+                .containsExactly(NAME);
     }
 
     @Test

@@ -133,7 +133,8 @@ public abstract class WeaveTask extends DefaultTask {
                 paths(settings.getRules()),
                 settings.getTracking().get(),
                 settings.getFailOnError().get(),
-                settings.getFailOnWarning().get(), settings.getState().get());
+                settings.getFailOnWarning().get(),
+                settings.getState().get());
         // Annotation processors write service files beside the classes.
         List<Path> classPath = paths(getCompiledClasses().plus(getClasspath()));
         return new ProjectInputs(

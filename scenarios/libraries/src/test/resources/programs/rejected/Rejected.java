@@ -7,7 +7,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
 import java.io.IOException;
-import java.net.URL;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class Rejected {
 
     @Checkpointed
     static class Charging {
-        private URL home;
+        private ByteBuffer home;
 
         @Ephemeral
         private Gateway gateway;
@@ -53,7 +53,7 @@ class Rejected {
 
     @Checkpointed
     static class Writing {
-        private URL home;
+        private ByteBuffer home;
 
         @Journaled
         void pay(int cents) throws IOException {
@@ -64,7 +64,7 @@ class Rejected {
     @Checkpointed
     static class Counting {
         private static int payments;
-        private URL home;
+        private ByteBuffer home;
 
         @Journaled
         void pay() {
@@ -87,7 +87,7 @@ class Rejected {
     @Checkpointed
     static class Pure {
         private final transient List<Integer> index = new ArrayList<>();
-        private URL home;
+        private ByteBuffer home;
 
         @Journaled
         void pay(int cents) {

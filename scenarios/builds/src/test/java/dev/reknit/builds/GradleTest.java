@@ -80,6 +80,15 @@ class GradleTest {
     }
 
     @Test
+    void classesOfAnotherProject_areSaved_andTrackedIfItIsState() throws Exception {
+        Path project = copy("domain-module", folder.resolve("domain-module"), "include 'domain', 'app'");
+        assertThat(sandbox.gradle(project, ":app:run").success()).contains("payments 1, woven false");
+
+        edit(project.resolve("domain/build.gradle"), "state = false", "state = true");
+        assertThat(sandbox.gradle(project, ":app:run").success()).contains("payments 2, woven true");
+    }
+
+    @Test
     void problems_areShownAndFailTheBuildAsConfigured() throws Exception {
         Path project = copy("shop");
         Path rules = project.resolve("extra.rules");

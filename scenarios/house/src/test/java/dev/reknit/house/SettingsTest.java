@@ -38,7 +38,7 @@ class SettingsTest {
                             .addAll(values(each.group(1))));
         }
         Map<String, Set<String>> told = new TreeMap<>();
-        for (String row : rows("docs/maven-plugin.md", "| parameter | property | default |")) {
+        for (String row : rows("docs/reference/maven-plugin.md", "| parameter | property | default |")) {
             String[] cells = row.split("\\|");
             names(cells[0]).forEach(each -> told.put(each, new HashSet<>(names(cells[1] + cells[2]))));
         }

@@ -31,7 +31,8 @@ import javax.tools.ToolProvider;
  * share their store.
  */
 final class Project {
-    private static final Pattern HEAD = Pattern.compile("(?s)package ([\\w.]+);(.*?(?:class|interface) (\\w+).*)");
+    private static final Pattern HEAD =
+            Pattern.compile("(?s)package ([\\w.]+);(.*?(?:^|\\s)(?:class|interface) (\\w+) [{ie<].*)");
     private static final String IMPORTS = "import dev.reknit.*; import java.util.*; import java.util.concurrent.*;"
             + " import java.util.concurrent.atomic.*;";
     private static final List<Path> LIBRARIES = Stream.of(
@@ -129,6 +130,13 @@ final class Project {
 
     /** Runs a main class with verification and without fallback comparisons, and returns its output. */
     List<String> run(String main, String... arguments) throws IOException, InterruptedException {
+        List<String> output = runDespiteErrors(main, arguments);
+        assertThat(log).doesNotContain("SEVERE", "ERROR");
+        return output;
+    }
+
+    /** As {@link #run}, for a program that may log errors. */
+    List<String> runDespiteErrors(String main, String... arguments) throws IOException, InterruptedException {
         ChildJvm jvm = ChildJvm.java().options("-Dreknit/verify=strict").classPath(join(classPath()));
         if (way == Way.AGENT) {
             jvm.options(
@@ -148,7 +156,6 @@ final class Project {
         }
         log = Files.readString(err);
         assertThat(process.exitValue()).as(Files.readString(out) + log).isZero();
-        assertThat(log).doesNotContain("SEVERE", "ERROR");
         return Files.readAllLines(out);
     }
 }

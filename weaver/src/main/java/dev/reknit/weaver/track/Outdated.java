@@ -41,7 +41,10 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
             for (String each : stored.split(",")) {
                 ClassModel part = index.find(each.replace('.', '/')).orElse(null);
                 if (part != null && isUnsaved(part)) {
-                    found.add(failure("has state of type " + each + ", which was " + whatWasDone(part)));
+                    Severity severity = part.isWoven() || UnwovenClasses.differsFromWoven(part, index)
+                            ? Severity.ERROR
+                            : Severity.WARNING;
+                    found.add(new Failure(severity, "has state of type " + each + ", which was " + whatWasDone(part)));
                 }
             }
             return found;

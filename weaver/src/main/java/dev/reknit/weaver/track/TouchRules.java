@@ -66,7 +66,7 @@ final class TouchRules {
 
     /** Endings of the names of the collection types in {@code java.util} and below. */
     private static final List<String> COLLECTIONS =
-            words("Collection List Set Map Queue Deque Vector Stack Hashtable Entry KeySetView");
+            words("Collection List Set Map Queue Deque Vector Stack Hashtable Properties Entry KeySetView");
 
     private static final List<String> VIEWS = words("""
             keySet values entrySet subList navigableKeySet descendingKeySet descendingMap descendingSet headMap tailMap
@@ -76,7 +76,7 @@ final class TouchRules {
     /** Prefixes of the other mutable types that can be state. */
     private static final List<String> MUTABLE = words("""
             java/util/concurrent/atomic/ java/util/Date java/util/Random java/util/random/ java/lang/StringBu
-            java/lang/Appendable
+            java/lang/Appendable java/util/Calendar java/util/GregorianCalendar
             """);
 
     /** Name prefixes of types that pass their elements to functions without changing those elements. */

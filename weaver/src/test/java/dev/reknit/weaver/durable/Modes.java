@@ -6,7 +6,6 @@ import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.Replicated;
-import java.net.URL;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -110,7 +109,7 @@ final class Modes {
 
     @Checkpointed
     static class Unsaveable {
-        private final List<URL> links = new ArrayList<>();
+        private final List<ByteBuffer> links = new ArrayList<>();
         private final List<Integer> saved = Stream.of("").map(String::length).toList();
     }
 

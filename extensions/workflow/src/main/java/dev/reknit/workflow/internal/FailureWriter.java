@@ -158,7 +158,8 @@ final class FailureWriter {
         try {
             byte[] bytes = values.encode(value, each -> Credentials.remove(checkLibraryObject(each)));
             values.decode(bytes, 0);
-            return bytes;
+            // A value with a URL is taken apart, so that the URL's credentials are masked.
+            return new String(bytes, StandardCharsets.ISO_8859_1).contains(URL.class.getName()) ? null : bytes;
         } catch (RuntimeException | LinkageError unsupported) {
             return null;
         }

@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.types.CallNumbers;
+import dev.reknit.runtime.encoding.types.ComparatorConstants;
 import dev.reknit.runtime.encoding.types.EnumSerializer;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Saves the comparators and clocks that a constructor sets and that have no data of their own, such as lambdas, by the
  * name of their field. Recovery takes them from the constructed durable object, or runs the field's initializer, which
- * the weaver has copied into a static method. Thread-safe.
+ * the weaver has copied into a static method. Any other such comparator is saved by the name of a
+ * {@linkplain ComparatorConstants constant}. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -103,17 +105,23 @@ public final class ConstructorValues {
     public static void assigned(@Nullable Object value, Class<?> owner, String field) {
         List<Object> found = within(value);
         for (int i = 0; i < found.size(); i++) {
-            any = true;
             NAMED_FIELDS.get(owner).add(field);
-            Origin origin = new Origin(
-                    new Name(owner.getName(), field, i), INITIALIZERS.get(owner).containsKey(field));
-            Origins.BY_VALUE.merge(
+            add(
                     found.get(i),
-                    List.of(origin),
-                    (known, added) -> known.contains(origin)
-                            ? known
-                            : Stream.concat(known.stream(), added.stream()).toList());
+                    new Origin(
+                            new Name(owner.getName(), field, i),
+                            INITIALIZERS.get(owner).containsKey(field)));
         }
+    }
+
+    private static void add(Object value, Origin origin) {
+        any = true;
+        Origins.BY_VALUE.merge(
+                value,
+                List.of(origin),
+                (known, added) -> known.contains(origin)
+                        ? known
+                        : Stream.concat(known.stream(), added.stream()).toList());
     }
 
     /**
@@ -171,8 +179,28 @@ public final class ConstructorValues {
         if (to.takesUnsaveable(value)) {
             return true;
         }
+        return putNamed(value, to);
+    }
+
+    /**
+     * Writes a comparator that wraps an unsaveable one by the name of its constant. Returns false if there is none, or if
+     * the wrapped comparator has the name of a constructor's field.
+     */
+    @Internal
+    public static boolean putWrapper(Object wrapper, Object wrapped, StateWriter to) {
+        Name inner = to.collectsUnsaveable() ? null : name(wrapped, to);
+        return !to.collectsUnsaveable()
+                && (inner == null || ComparatorConstants.isConstant(inner))
+                && putNamed(wrapper, to);
+    }
+
+    private static boolean putNamed(Object value, StateWriter to) {
         if (name(value, to) == null) {
-            return false;
+            Name constant = value instanceof Comparator ? ComparatorConstants.find(value, to.types()) : null;
+            if (constant == null) {
+                return false;
+            }
+            add(value, new Origin(constant, false));
         }
         SERIALIZER.put(value, to);
         return true;
@@ -183,6 +211,7 @@ public final class ConstructorValues {
         for (Origin each : origins(value)) {
             String owner = each.name.owner;
             if (types == null
+                    || ComparatorConstants.isConstant(each.name)
                     || (each.hasInitializer ? types.named(owner) != null : !to.isForCall() && types.isRoot(owner))) {
                 return each.name;
             }
@@ -245,6 +274,9 @@ public final class ConstructorValues {
     /** Returns the value with a name; null if no constructor sets it any more. */
     @Internal
     public static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> ofRoot) {
+        if (ComparatorConstants.isConstant(name)) {
+            return ComparatorConstants.resolve(name, types);
+        }
         Class<?> owner = types.named(name.owner);
         Object constructed = ofRoot.get(owner == null ? name : new Name(owner.getName(), name.field, name.index));
         if (constructed != null) {
@@ -318,7 +350,10 @@ public final class ConstructorValues {
             if (value == null) {
                 throw new StateReadException(
                         "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field
-                                + ", which the constructor no longer sets. Restore the field, or annotate its replacement with @FormerNames(\""
+                                + (ComparatorConstants.isConstant(name)
+                                        ? ", which no longer exists"
+                                        : ", which the constructor no longer sets")
+                                + ". Restore the field, or annotate its replacement with @FormerNames(\""
                                 + name.owner + '.' + name.field + "\").");
             }
             return value;

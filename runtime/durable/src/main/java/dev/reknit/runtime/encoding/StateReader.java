@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -423,6 +424,12 @@ public final class StateReader extends ByteInput {
         return size;
     }
 
+    /** Returns the class with a saved name, without initializing it. */
+    @Internal
+    public Class<?> classNamed(String name) {
+        return graph.types().loadSaved(name);
+    }
+
     /** Reads the length of an array. */
     @Internal
     public int takeLength() {
@@ -458,7 +465,8 @@ public final class StateReader extends ByteInput {
     private static boolean hasComparator(Object collection) {
         return (collection instanceof SortedSet<?> set && set.comparator() != null)
                 || (collection instanceof SortedMap<?, ?> map && map.comparator() != null)
-                || (collection instanceof PriorityQueue<?> queue && queue.comparator() != null);
+                || (collection instanceof PriorityQueue<?> queue && queue.comparator() != null)
+                || (collection instanceof PriorityBlockingQueue<?> blocking && blocking.comparator() != null);
     }
 
     /**

@@ -263,7 +263,7 @@ public final class StateTree {
                 yield new StateNode.Elements(0, type.name(), Map.of(), parts);
             }
             default ->
-                BuiltIns.named(type.name()) != null
+                BuiltIns.named(type.name()) != null && !type.name().equals(Class.class.getName())
                         ? simple(at, in)
                         : new StateNode.Fields(0, type.name(), fields(type, in));
         };

@@ -27,6 +27,7 @@ import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -274,6 +275,41 @@ public final class StateTypes {
     public Class<?> load(String name, Class<?> host) throws ClassNotFoundException {
         Class<?> known = byName.get(name);
         return known != null ? known : Class.forName(name, false, loader != null ? loader : host.getClassLoader());
+    }
+
+    /** Loads the class that a saved {@link Class} object names, without initializing it. */
+    Class<?> loadSaved(String name) {
+        try {
+            return load(name, Object.class);
+        } catch (ClassNotFoundException | LinkageError gone) {
+            for (Class<?> each : List.of(
+                    boolean.class,
+                    byte.class,
+                    short.class,
+                    char.class,
+                    int.class,
+                    long.class,
+                    float.class,
+                    double.class,
+                    void.class)) {
+                if (each.getName().equals(name)) {
+                    return each;
+                }
+            }
+            throw new StateReadException(
+                    "The saved state refers to the class " + name
+                            + ", which no longer exists. Restore it; if a field declares its replacement, annotate that with @FormerNames(\""
+                            + name + "\").",
+                    gone);
+        }
+    }
+
+    /** Returns the allowed classes, in the order of their names. */
+    @Internal
+    public List<Class<?>> classes() {
+        return byName.values().stream()
+                .sorted(Comparator.comparing(Class::getName))
+                .toList();
     }
 
     /**

@@ -133,7 +133,7 @@ public class StateWriter extends ByteOutput {
             if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
                 throw refusal(
                         "a " + serializer.type().getTypeName()
-                                + ", which is a library class that no declared type of the state leads to: declare a field as that class or as one of the library's supertypes, provide a StateCodec for it, or mark the field @Ephemeral");
+                                + ", which is not woven, and which no declared type of the state leads to: declare a field as that class or as one of its supertypes outside the JDK, or provide a StateCodec for it");
             }
             throw refusal("a " + serializer.type().getTypeName()
                     + ", whose class is not found by the class loader of the object that is saved: use one class"
@@ -145,6 +145,10 @@ public class StateWriter extends ByteOutput {
     /** Passes values without a serializer to a consumer, instead of rejecting them. */
     void unsaveable(Consumer<Object> to) {
         unsaveable = to;
+    }
+
+    boolean collectsUnsaveable() {
+        return unsaveable != null;
     }
 
     boolean takesUnsaveable(Object value) {

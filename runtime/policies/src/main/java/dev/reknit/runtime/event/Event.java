@@ -317,7 +317,9 @@ public sealed interface Event
             to.put("method", site);
             to.put("part", part);
             to.put("elements", elements);
-            fix(to, "create it with new, in a woven class, with keys that do not change");
+            fix(
+                    to,
+                    "use a JDK collection such as HashMap or ArrayList, created with new in a woven class, with keys that do not change; if the state is saved, move the old value to a new field");
         }
     }
 

@@ -26,9 +26,7 @@ final class Capture implements Codec.References {
     private final List<Object> added = new ArrayList<>(2);
 
     /** The largest collection that was saved; null if none is large. */
-    private @Nullable ObjectPath largest;
-
-    private int largestSize;
+    private LargeCopies.@Nullable Copy largest;
 
     /** Whether the call is on a durable object, whose state excludes a container's beans. */
     private boolean durable;
@@ -92,9 +90,9 @@ final class Capture implements Codec.References {
     }
 
     /** Reports the largest copied collection, if it is large. */
-    void report(Site site) {
+    void report(Site site, @Nullable Object receiver) {
         if (largest != null) {
-            LargeCopies.report(site, largest, largestSize);
+            LargeCopies.report(site, largest, receiver);
         }
     }
 
@@ -121,9 +119,8 @@ final class Capture implements Codec.References {
         }
         saved.add(new Saved<>(codec, object, contents, found.place()));
         int size = LargeCopies.size(object);
-        if (size > largestSize) {
-            largestSize = size;
-            largest = found.place();
+        if (size > (largest == null ? 0 : largest.elements())) {
+            largest = new LargeCopies.Copy(object, found.place(), size);
         }
         place = found.place();
         optional = found.optional() || isTransient;

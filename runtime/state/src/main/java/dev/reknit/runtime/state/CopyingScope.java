@@ -38,6 +38,9 @@ abstract class CopyingScope extends Scope {
     /** Returns the listener of the receiver's lock; null if the receiver is not durable. */
     abstract @Nullable CommitListener listener();
 
+    /** Returns the receiver of the call; null if the method is static. */
+    abstract @Nullable Object receiver();
+
     /** Makes the copies that precede the call. */
     void copyRoots(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         if (self instanceof Tracked tracked) {
@@ -146,7 +149,7 @@ abstract class CopyingScope extends Scope {
 
     private void finish(Capture capture) {
         GraphSnapshot snapshot = log.read(capture);
-        capture.report(Objects.requireNonNull(plan).site());
+        capture.report(Objects.requireNonNull(plan).site(), receiver());
         if (!snapshot.isEmpty()) {
             put(snapshot);
         }

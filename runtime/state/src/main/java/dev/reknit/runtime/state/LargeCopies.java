@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Warns, once per method and path, about a large untracked collection that calls have to copy. */
 final class LargeCopies {
@@ -19,6 +20,12 @@ final class LargeCopies {
     private static final int MAX_REPORTS = 1_000;
 
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+
+    /** The number of objects that the search for the field of a collection visits. */
+    private static final int MAX_SEARCHED = 100_000;
+
+    /** A collection that was copied, with its path from the object at which the copy began. */
+    record Copy(Object collection, ObjectPath place, int elements) {}
 
     private LargeCopies() {}
 
@@ -32,12 +39,14 @@ final class LargeCopies {
     }
 
     /** Publishes the warning, unless one was already published for this method and path. */
-    static void report(Site site, ObjectPath part, int elements) {
+    static void report(Site site, Copy copy, @Nullable Object receiver) {
         Environment environment = Environment.current();
         if (environment.wants(Event.StateCopied.class)
                 && REPORTED.size() < MAX_REPORTS
-                && REPORTED.add(site + " " + part)) {
-            environment.publish(new Event.StateCopied(site, part.toString(), elements));
+                && REPORTED.add(site + " " + copy.place())) {
+            ObjectPath path = receiver == null ? null : PathSearch.find(receiver, copy.collection(), MAX_SEARCHED);
+            environment.publish(
+                    new Event.StateCopied(site, String.valueOf(path == null ? copy.place() : path), copy.elements()));
         }
     }
 }

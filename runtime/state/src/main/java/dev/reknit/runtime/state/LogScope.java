@@ -672,6 +672,12 @@ final class LogScope extends CopyingScope {
 
     @Override
     @Nullable
+    Object receiver() {
+        return self;
+    }
+
+    @Override
+    @Nullable
     CommitListener listener() {
         return lock == null ? inherited : lock.listener();
     }

@@ -3,9 +3,14 @@ package dev.reknit.scenarios.durable;
 import java.io.File;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.MalformedURLException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.DayOfWeek;
@@ -35,6 +40,7 @@ import java.util.Currency;
 import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.GregorianCalendar;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Hashtable;
@@ -50,13 +56,16 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
 import java.util.Stack;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.Vector;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -64,10 +73,15 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -97,6 +111,7 @@ public final class Samples {
         views();
         holders();
         orders();
+        others();
     }
 
     /** Returns a fresh set of samples. */
@@ -395,6 +410,37 @@ public final class Samples {
         add("LongAdder", new LongAdder(), adder);
         add("AbstractMap.SimpleEntry", new AbstractMap.SimpleEntry<>(null, null));
         add("SimpleImmutableEntry", new AbstractMap.SimpleImmutableEntry<>(ODD, null));
+    }
+
+    private void others() {
+        add("Class", String.class, int.class, long[].class, Samples.class);
+        add("MathContext", MathContext.UNLIMITED, MathContext.DECIMAL32);
+        add("FileTime", FileTime.fromMillis(0), FileTime.from(Instant.ofEpochSecond(-1, 1)));
+        add("TimeZone", TimeZone.getTimeZone("Europe/Paris"), TimeZone.getTimeZone("GMT-03:30"));
+        add("Calendar", GregorianCalendar.from(Instant.EPOCH.atZone(ZoneId.of("Asia/Tokyo"))));
+        add("InetAddress", InetAddress.getLoopbackAddress());
+        add(
+                "InetSocketAddress",
+                InetSocketAddress.createUnresolved("host.invalid", 0),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 65_535));
+        try {
+            add("URL", URI.create("file:/a%20b?c=d#e").toURL());
+        } catch (MalformedURLException impossible) {
+            throw new AssertionError(impossible);
+        }
+        Properties properties = new Properties();
+        properties.setProperty(ODD, "");
+        add("Properties", new Properties(), properties);
+        add(
+                "BlockingQueue",
+                new LinkedBlockingQueue<>(List.of(1, 2)),
+                new LinkedBlockingDeque<>(1),
+                new ArrayBlockingQueue<>(2, true, List.of(ODD)),
+                new PriorityBlockingQueue<>(List.of(1)),
+                new SynchronousQueue<>());
+        DoubleAdder adder = new DoubleAdder();
+        adder.add(0.1);
+        add("DoubleAdder", adder);
     }
 
     private void orders() {

@@ -4,6 +4,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -82,6 +83,9 @@ final class Look {
         }
         if (object instanceof BigDecimal number) {
             return at(number.unscaledValue()) + " by " + number.scale();
+        }
+        if (object instanceof Calendar calendar) {
+            return calendar.getTime().toInstant() + " " + calendar.getTimeZone().getID() + " " + calendar.getWeekYear();
         }
         if (object instanceof Locale locale) {
             return locale + " " + locale.toLanguageTag();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @OwnWeaver(OwnWeaver.DURABLE)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ManualTest {
-    private static final Path PAGE = Path.of("../../docs/durable-state.md");
+    private static final Path PAGE = Path.of("../../docs/reference/durable-state.md");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
     @TempDir

@@ -10,6 +10,7 @@ import dev.reknit.weaver.check.Shape;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.state.UnsaveableState;
+import dev.reknit.weaver.check.state.UnsupportedState;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -71,6 +72,11 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                     WeaveCode.JOURNAL_LOGS_CALLS,
                     durable,
                     "logs calls, which recovery replays with their side effects, because " + choice.reason());
+        }
+        if (choice.logsEffects() && !durable.type().isWoven()) {
+            UnsupportedState.of(durable, stateClasses(durable))
+                    .certain()
+                    .forEach(each -> problems.error(durable, each));
         }
         return choice;
     }
@@ -164,10 +170,10 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
             if (!fields.isEmpty()
                     && durable.index().services(StateCodec.class.getName()).isEmpty()) {
                 return "fields of " + each.binaryName() + " cannot be saved (" + String.join(", ", fields)
-                        + "); make them transient or @Ephemeral, or give them values that can be saved";
+                        + "); give them values that can be saved, or make them @Ephemeral if they hold no data";
             }
         }
-        return null;
+        return UnsupportedState.of(durable, state).needsReplay();
     }
 
     private static List<ClassModel> stateClasses(Subject durable) {

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.encoding.StateCodec;
+import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
@@ -23,6 +24,7 @@ import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,7 @@ public final class StateWalk {
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final Set<String> declared = new LinkedHashSet<>();
     private final Set<String> inherited = new LinkedHashSet<>();
+    private final Map<String, String> unsupported = new LinkedHashMap<>();
     private final Set<String> exposed = new LinkedHashSet<>();
     private final Set<String> enums = new LinkedHashSet<>();
 
@@ -177,6 +180,16 @@ public final class StateWalk {
         return exposed;
     }
 
+    /** Returns the messages about JDK types that can be rolled back but not saved, by their paths. */
+    Map<String, String> unsupported() {
+        return unsupported;
+    }
+
+    /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */
+    private static String keepingData(Step step, String remedy) {
+        return "; " + remedy + ", " + step.remedy().substring("; ".length());
+    }
+
     private void expose(Step step, ClassModel type) {
         if (!step.hidden()) {
             exposed.add(type.name());
@@ -204,10 +217,24 @@ public final class StateWalk {
                 return;
             }
             if (saved && Lambdas.mayBe(use.name())) {
-                warn(step);
+                if (!step.above()) {
+                    warn(step);
+                }
                 return;
             }
             Verdict verdict = verdict(use.name());
+            if (saved
+                    && !recorded
+                    && !step.hidden()
+                    && !step.above()
+                    && verdict.kind() != Kind.REFUSED
+                    && isPlatform(use.name())
+                    && JdkTypes.isUnsupported(use.name())) {
+                unsupported.put(
+                        step.path(),
+                        step.path() + " is a " + step.declared() + ", which has no serializer, so it cannot be saved"
+                                + keepingData(step, Remedies.UNSUPPORTED));
+            }
             switch (verdict.kind()) {
                 case SHARED -> {}
                 case REFUSED -> refuse(step, verdict.reason());
@@ -229,7 +256,12 @@ public final class StateWalk {
             return "which is code";
         }
         if (isPlatform(name)) {
-            return !step.above() && UnsaveableState.isUnsupported(name) ? "which has no StateCodec" : notSaved(name);
+            return !step.above()
+                            && JdkTypes.isUnsupported(name)
+                            && verdict(name).kind() != Kind.REFUSED
+                            && notSaved(name) == null
+                    ? "which has no StateCodec"
+                    : notSaved(name);
         }
         for (AnnotationModel each :
                 types.index().find(name).map(ClassModel::annotations).orElse(List.of())) {
@@ -316,10 +348,14 @@ public final class StateWalk {
 
     /** Records an obstacle, unless the same field was already reported on a shorter path. */
     private void refuse(Step step, String reason) {
+        refuse(step, reason, step.remedy());
+    }
+
+    private void refuse(Step step, String reason, String remedy) {
         if (!step.hidden() && reported.add(step.declared() + step.remedy())) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.declared() + ", " + reason + ", so it cannot be "
-                            + (saved ? "saved" : "captured") + step.remedy(),
+                            + (saved ? "saved" : "captured") + remedy,
                     true));
         }
     }
@@ -359,9 +395,13 @@ public final class StateWalk {
                     .hiddenIf(!isPlatform(above.name()) && isSavedByForm(type) && !extendsMore(above.name())));
         }
         if (saved && extendsMore(type)) {
+            String base = Display.dotted(String.valueOf(type.superName()));
             refuse(
                     step,
-                    "which extends " + Display.dotted(String.valueOf(type.superName())) + " and inherits its state");
+                    "which extends " + base + " and inherits its state",
+                    recorded
+                            ? step.remedy()
+                            : keepingData(step, Remedies.forSubclassOf(base) + "; if it holds no data"));
         }
         (step.above() ? inherited : declared).add(use.name());
         expose(step, type);

@@ -1,6 +1,5 @@
 package dev.reknit.weaver.check.state;
 
-import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
@@ -20,7 +19,6 @@ import net.bytebuddy.utility.OpenedClassReader;
  * checkpoint, and is recovered only by replaying all its calls.
  */
 public final class UnsaveableState extends MethodVisitor {
-    private static final Pattern TYPES = Pattern.compile(BuiltIns.UNSUPPORTED);
 
     /** The collections that keep their comparator. */
     private static final Pattern KEEPING =
@@ -52,8 +50,7 @@ public final class UnsaveableState extends MethodVisitor {
                 isConstructed || TransientInitializers.ofSaved(type, index).containsKey(field);
         Set<String> found = new TreeSet<>();
         for (FieldModel each : type.fields()) {
-            if (State.has(each)
-                    && TYPES.matcher(each.descriptor() + each.signature()).find()) {
+            if (State.has(each) && JdkTypes.selectsReplay(each)) {
                 found.add(each.name());
             }
         }
@@ -79,11 +76,6 @@ public final class UnsaveableState extends MethodVisitor {
             }
         });
         return named;
-    }
-
-    /** Returns whether a class of the JDK is known to need a codec. */
-    static boolean isUnsupported(String name) {
-        return TYPES.matcher("L" + name + ";").matches();
     }
 
     @Override

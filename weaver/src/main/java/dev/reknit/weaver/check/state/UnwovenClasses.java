@@ -75,6 +75,15 @@ public final class UnwovenClasses {
                 : "whose constructor sets a comparator or lock object (" + String.join(", ", named) + ")";
     }
 
+    /** Returns whether objects of a class are saved or recovered differently if the class is not woven. */
+    public static boolean differsFromWoven(ClassModel type, ClassIndex index) {
+        return SerialForms.isDefined(type, index)
+                || needWeaving(type, index)
+                || levels(type, index).stream()
+                        .flatMap(each -> each.fields().stream())
+                        .anyMatch(FieldModel::isTransient);
+    }
+
     /** Returns whether an unwoven class saves transient fields that it would drop under the agent. */
     public static boolean differsUnderAgent(ClassModel type, ClassIndex index) {
         return !isSerializable(type, index)

@@ -306,7 +306,8 @@ final class DurableCases {
     @Expect({
         "error: @Checkpointed: Holder.listed is a"
                 + " dev.reknit.weaver.check.cases.DurableCases$Listed, which extends java.util.ArrayList and"
-                + " inherits its state, so it cannot be saved; make Holder.listed @Ephemeral or transient",
+                + " inherits its state, so it cannot be saved; keep the data in fields of a class that does not"
+                + " extend it; if it holds no data, make Holder.listed @Ephemeral or transient",
         "error: @Checkpointed: Holder.lock is a java.util.concurrent.locks.ReentrantLock, which is"
                 + " not data, so it cannot be saved; make Holder.lock @Ephemeral or transient",
         "error: @Checkpointed: Holder.service is a java.util.concurrent.ExecutorService, which is"

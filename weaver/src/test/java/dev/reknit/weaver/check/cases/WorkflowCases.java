@@ -6,7 +6,7 @@ import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
-import java.net.URL;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
@@ -121,9 +121,9 @@ final class WorkflowCases {
         }
 
         @Step
-        @Expect("error: @Step: the result is a java.net.URL, which has no StateCodec, so it cannot be saved;"
+        @Expect("error: @Step: the result is a java.nio.ByteBuffer, which has no StateCodec, so it cannot be saved;"
                 + " use data, such as an id, a record or a list")
-        URL link() {
+        ByteBuffer link() {
             return null;
         }
 

@@ -5,10 +5,12 @@ import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.util.Calendar;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TimeZone;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +27,11 @@ public enum BuiltIns {
     ENUMS,
     COMPARATORS,
     VIEWS,
-    PLATFORM;
-
-    /**
-     * Matches the descriptors of JDK types that can be rolled back, but have no serializer. The weaver reports them in
-     * durable state. Remove a type from here when it gets a serializer. A constant, so that the weaver does not load
-     * this class.
-     */
-    public static final String UNSUPPORTED =
-            "Ljava/(net/(URL|Inet\\w*Address)|nio/\\w+Buffer|lang/Class|sql/(?!(Date|Time|Timestamp|JDBCType)[;<])\\w+"
-                    + "|security/SecureRandom|util/(\\w*Calendar|TimeZone|Properties|WeakHashMap"
-                    + "|concurrent/(\\w*Blocking\\w+|atomic/(Atomic\\w+Array|Atomic\\w+Reference|DoubleAdder))))[;<]";
+    PLATFORM,
+    QUEUES,
+    ATOMICS,
+    CALENDARS,
+    OTHERS;
 
     private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
 
@@ -45,6 +41,11 @@ public enum BuiltIns {
     public static @Nullable Serializer of(Class<?> type) {
         if (Charset.class.isAssignableFrom(type) || Path.class.isAssignableFrom(type)) {
             return PLATFORM.serializers().get(Charset.class.isAssignableFrom(type) ? Charset.class : type);
+        }
+        if (!isOfJdk(type.getName())
+                && type.getClassLoader() == null
+                && (Calendar.class.isAssignableFrom(type) || TimeZone.class.isAssignableFrom(type))) {
+            return CALENDARS.serializers().get(type);
         }
         boolean candidate =
                 isOfJdk(type.getName()) || type.getPackageName().equals(TrackedArrayList.class.getPackageName());
@@ -62,6 +63,21 @@ public enum BuiltIns {
             }
         }
         return null;
+    }
+
+    /** Returns whether a class or interface of the JDK, or one of its subtypes, has a serializer. */
+    public static boolean hasSubtype(Class<?> type) {
+        if (of(type) != null) {
+            return true;
+        }
+        for (BuiltIns family : values()) {
+            for (Class<?> each : family.serializers().keySet()) {
+                if (type.isAssignableFrom(each)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Returns the serializer that has a name in the store; null if there is none. */
@@ -137,6 +153,10 @@ public enum BuiltIns {
             case COMPARATORS -> Comparators.ALL;
             case VIEWS -> Views.ALL;
             case PLATFORM -> PlatformValues.ALL;
+            case QUEUES -> BlockingQueues.ALL;
+            case ATOMICS -> Atomics.ALL;
+            case CALENDARS -> Calendars.ALL;
+            case OTHERS -> OtherValues.ALL;
         };
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.jdk;
 
+import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
@@ -38,7 +39,9 @@ final class Comparators {
                 (order, to) -> to.putBoolean(order.compare(null, "") < 0),
                 from -> from.takeBoolean() ? Comparator::nullsFirst : Comparator::nullsLast,
                 Comparator.nullsFirst(null));
-        ALL.compute(Comparator.nullsFirst(null).getClass(), (type, plain) -> new Nulls(Objects.requireNonNull(plain)));
+        ALL.compute(
+                Comparator.nullsFirst(null).getClass(), (type, plain) -> new Wrapper(Objects.requireNonNull(plain)));
+        ALL.compute(REVERSED, (type, plain) -> new Wrapper(Objects.requireNonNull(plain)));
     }
 
     private Comparators() {}
@@ -56,18 +59,18 @@ final class Comparators {
     }
 
     /**
-     * The serializer of comparators such as {@code nullsFirst}. The JDK does not expose a lambda that such a comparator
-     * wraps, so the comparator is then treated as a lambda itself.
+     * The serializer of a comparator that wraps another. The JDK does not expose a lambda that {@code nullsFirst}
+     * wraps, so that comparator is then treated as a lambda itself.
      */
-    private static final class Nulls extends Serializer {
+    private static final class Wrapper extends Serializer {
         private final Serializer plain;
         private final Serializer ofLambda;
 
-        Nulls(Serializer plain) {
+        Wrapper(Serializer plain) {
             super(plain.type(), plain.shapes(), plain.descriptor());
             this.plain = plain;
-            this.ofLambda = new RefusedSerializer(
-                    plain.type(), "which wraps a lambda: use an enum constant, or an object of a woven class");
+            this.ofLambda =
+                    new RefusedSerializer(plain.type(), "which wraps a lambda: " + RefusedSerializer.AS_CONSTANT);
         }
 
         private Serializer select(Object order) {
@@ -81,7 +84,15 @@ final class Comparators {
 
         @Override
         public void put(Object object, StateWriter to) {
-            select(object).put(object, to);
+            Object core = object;
+            while (core != null && ALL.get(core.getClass()) instanceof Wrapper) {
+                core = inner((Comparator<?>) core);
+            }
+            if (core == null
+                    || !(to.formOf(core.getClass()) instanceof RefusedSerializer)
+                    || !ConstructorValues.putWrapper(object, core, to)) {
+                select(object).put(object, to);
+            }
         }
 
         @Override

@@ -143,7 +143,7 @@ final class MutableCollections {
     }
 
     @SuppressWarnings("unchecked") // The comparator was saved with the elements that it compares.
-    private static @Nullable Comparator<Object> comparator(StateReader from) {
+    static @Nullable Comparator<Object> comparator(StateReader from) {
         return (@Nullable Comparator<Object>) from.takeReference();
     }
 }

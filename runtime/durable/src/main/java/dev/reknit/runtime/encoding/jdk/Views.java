@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.jdk;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -143,6 +144,31 @@ final class Views extends Serializer {
 
     @Override
     public Object shown(Object view) {
-        return Shown.by(view).get(0);
+        Object shown = Shown.by(view).get(0);
+        return shown.getClass().getName().equals("java.util.CollSer")
+                ? Copies.BY_VIEW.computeIfAbsent(view, Copies::of)
+                : shown;
+    }
+
+    /**
+     * Stands in for the collections of {@code List.of} and the like, which reveal only their serialized form. They never
+     * change, so an equal collection serves as well. It stays the same object while an object table refers to it.
+     */
+    private static final class Copies {
+        static final Map<Object, Object> BY_VIEW = Caffeine.newBuilder()
+                .weakKeys()
+                .weakValues()
+                .executor(Runnable::run)
+                .build()
+                .asMap();
+
+        static Object of(Object view) {
+            if (view instanceof Map<?, ?> map) {
+                return Map.copyOf(map);
+            }
+            return view instanceof Set<?> set
+                    ? Set.copyOf(set)
+                    : ((Collection<?>) view).stream().toList();
+        }
     }
 }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The serializer of a class that cannot be saved. It throws an exception with the reason. */
 public final class RefusedSerializer extends Serializer {
+    /** The remedy for a comparator. */
+    public static final String AS_CONSTANT = "keep the comparator in a static final field, and use that field";
+
     private static final Map<Class<?>, String> REASONS = Map.of(
             Thread.class, "which is running code",
             ThreadGroup.class, "which is running code",

@@ -77,7 +77,9 @@ public final class LibraryTypes {
             }
             String refusal = refusal(type);
             if (refusal != null) {
-                return refused(type, refusal);
+                String inherited =
+                        isKnown(type) || !CapturableTypes.isData(type) ? null : Serializers.inheritedState(type);
+                return inherited != null ? new RefusedSerializer(type, inherited) : refused(type, refusal);
             }
             boolean isUnnamed = type.isAnonymousClass() || type.isLocalClass();
             if (isUnnamed && !(CapturableTypes.isLibrary(type) && SerialClass.definesForm(type))) {
@@ -110,10 +112,7 @@ public final class LibraryTypes {
     }
 
     private static Serializer refused(Class<?> type, String reason) {
-        return new RefusedSerializer(
-                type,
-                reason
-                        + ": copy its contents into a supported type, provide a StateCodec for it, or mark the field @Ephemeral");
+        return new RefusedSerializer(type, reason + ": " + Remedies.UNSUPPORTED + ", mark the field @Ephemeral");
     }
 
     /** Returns the reason why objects of a class may not be saved or created; null if they may. */

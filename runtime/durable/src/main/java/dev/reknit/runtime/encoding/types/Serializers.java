@@ -2,12 +2,14 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.state.CapturableTypes;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the serializer of a class. */
@@ -69,19 +71,53 @@ public final class Serializers {
         return isLibrary ? LibraryTypes.serializer(type) : new RefusedSerializer(type, reason(type));
     }
 
+    /**
+     * Returns whether a field of a JDK type can hold an object that can be saved: the type or a subtype has a serializer,
+     * or the application can implement it.
+     */
+    public static boolean canHoldSaved(Class<?> declared) {
+        return declared.isInterface()
+                || declared.isEnum()
+                || CapturableTypes.holdsNothing(declared.getName())
+                || Comparator.class.isAssignableFrom(declared)
+                || BuiltIns.hasSubtype(declared);
+    }
+
     private static String reason(Class<?> type) {
+        if (Comparator.class.isAssignableFrom(type)
+                && (type.isHidden() || type.isSynthetic() || type.isAnonymousClass())) {
+            return "which is " + (type.isAnonymousClass() ? "an anonymous class: " : "a lambda: ")
+                    + RefusedSerializer.AS_CONSTANT;
+        }
         if (type.isHidden() || type.isSynthetic()) {
             return "which is a lambda: use an enum constant, or an object of a woven class";
         }
         String known = RefusedSerializer.reason(type);
-        if (known == null && type.getClassLoader() != null && (type.isAnonymousClass() || type.isLocalClass())) {
-            return UNNAMED;
+        if (known != null) {
+            return known;
         }
-        return known != null
-                ? known
-                : "which is neither woven nor has a codec: make its class reachable for the weaver (nest"
-                        + " it in a state class, or declare a field of its type or a supertype), or provide a"
-                        + " StateCodec for it, or mark the field @Ephemeral";
+        if (StateTypes.isPlatform(type)) {
+            return "which is neither woven nor has a codec: " + Remedies.UNSUPPORTED + ", mark the field @Ephemeral";
+        }
+        String inherited = inheritedState(type);
+        if (inherited != null) {
+            return inherited;
+        }
+        return type.isAnonymousClass() || type.isLocalClass()
+                ? UNNAMED
+                : "which is neither woven nor has a codec: make its class reachable for the weaver (nest it in a state class, or declare a field of its type or a supertype), or provide a StateCodec for it";
+    }
+
+    /** Returns the reason and the remedy if a class extends a JDK class that has state; otherwise null. */
+    static @Nullable String inheritedState(Class<?> type) {
+        Class<?> base = type;
+        while (base != null && !StateTypes.isPlatform(base)) {
+            base = base.getSuperclass();
+        }
+        return base == null || CapturableTypes.holdsNothing(base.getName())
+                ? null
+                : "which extends " + base.getName() + " and inherits its state: "
+                        + Remedies.forSubclassOf(base.getName());
     }
 
     /** Returns whether every value of a declared type is written inline. */

@@ -1,0 +1,87 @@
+package dev.reknit.runtime.encoding.jdk;
+
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.jdk.ElementsSerializer.Basis;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.state.collections.Shown;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.DelayQueue;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntFunction;
+
+/** The serializers of the JDK's blocking queues. */
+final class BlockingQueues {
+    static final Map<Class<?>, Serializer> ALL = new HashMap<>();
+
+    private static final String CAPACITY = "=capacity I";
+
+    static {
+        bounded(LinkedBlockingQueue.class, LinkedBlockingQueue::new);
+        bounded(LinkedBlockingDeque.class, LinkedBlockingDeque::new);
+        add(
+                ArrayBlockingQueue.class,
+                new Basis<>(
+                        CAPACITY + "\n=fair Z",
+                        (queue, to) -> {
+                            to.putInt(capacity(queue));
+                            to.putBoolean(Shown.by(queue).stream()
+                                    .anyMatch(each -> each instanceof ReentrantLock lock && lock.isFair()));
+                        },
+                        (from, size) -> new ArrayBlockingQueue<>(capacity(from), from.takeBoolean())),
+                false);
+        add(
+                PriorityBlockingQueue.class,
+                new Basis<>(
+                        "=comparator Ljava/util/Comparator;",
+                        (queue, to) -> to.putReference(((PriorityBlockingQueue<?>) queue).comparator()),
+                        (from, size) ->
+                                new PriorityBlockingQueue<>(Math.max(1, size), MutableCollections.comparator(from))),
+                true);
+        add(DelayQueue.class, Basis.sized(any -> new DelayQueue<>()), true);
+        add(LinkedTransferQueue.class, Basis.sized(any -> new LinkedTransferQueue<>()), false);
+        add(SynchronousQueue.class, Basis.sized(any -> new SynchronousQueue<>()), false);
+    }
+
+    private BlockingQueues() {}
+
+    private static void bounded(Class<?> type, IntFunction<BlockingQueue<?>> make) {
+        add(
+                type,
+                new Basis<>(
+                        CAPACITY,
+                        (queue, to) -> to.putInt(capacity(queue)),
+                        (from, size) -> make.apply(capacity(from))),
+                false);
+    }
+
+    private static void add(Class<?> type, Basis<BlockingQueue<?>> basis, boolean compares) {
+        ALL.put(type, ElementsSerializer.of(type, type.getName(), basis, compares));
+    }
+
+    /** Returns the capacity. A consumer may take an element between two reads, so they are repeated until they agree. */
+    private static int capacity(BlockingQueue<?> queue) {
+        while (true) {
+            int size = queue.size();
+            int remaining = queue.remainingCapacity();
+            if (size == queue.size()) {
+                return (int) Math.min(Integer.MAX_VALUE, (long) size + remaining);
+            }
+        }
+    }
+
+    private static int capacity(StateReader from) {
+        int capacity = from.takeInt();
+        if (capacity <= 0) {
+            throw from.damaged("a queue with the capacity " + capacity);
+        }
+        return capacity;
+    }
+}

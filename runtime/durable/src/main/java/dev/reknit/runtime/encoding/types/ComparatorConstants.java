@@ -1,0 +1,133 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.ConstructorValues.Name;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.state.collections.Shown;
+import java.io.Serializable;
+import java.lang.invoke.SerializedLambda;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the static final field that holds a comparator, so that the comparator can be saved by the name of that field.
+ * The search covers the classes that contain its lambdas, then the classes of the state, each with its nest. A field
+ * matches only if it holds the very object. Thread-safe.
+ */
+public final class ComparatorConstants {
+    /** The index in the {@link Name} of a constant. */
+    private static final int CONSTANT = -1;
+
+    /** The index in the name of a comparator that a constant reverses, which {@code CONSTANT.reversed()} returns. */
+    private static final int REVERSED = -2;
+
+    private static final Class<?> REVERSING =
+            Collections.reverseOrder(String.CASE_INSENSITIVE_ORDER).getClass();
+
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> fields = new ArrayList<>();
+            try {
+                for (Field each : type.getDeclaredFields()) {
+                    if (Modifier.isStatic(each.getModifiers())
+                            && Modifier.isFinal(each.getModifiers())
+                            && Comparator.class.isAssignableFrom(each.getType())) {
+                        OpenPackages.share(type);
+                        if (each.trySetAccessible()) {
+                            fields.add(each);
+                        }
+                    }
+                }
+            } catch (LinkageError missing) {
+                // The type of a field belongs to an optional dependency that is missing.
+            }
+            return fields;
+        }
+    };
+
+    private ComparatorConstants() {}
+
+    /** Returns whether a name is that of a constant, rather than that of a value which a constructor sets. */
+    public static boolean isConstant(Name name) {
+        return name.index() < 0;
+    }
+
+    /** Returns the name of a comparator; null if no constant holds it. */
+    public static @Nullable Name find(Object comparator, @Nullable StateTypes types) {
+        Set<Class<?>> owners = new LinkedHashSet<>();
+        addAuthors(comparator, owners);
+        for (Class<?> each : types == null ? List.<Class<?>>of() : types.classes()) {
+            addNest(each, owners);
+        }
+        for (Class<?> owner : owners) {
+            for (Field field : FIELDS.get(owner)) {
+                for (int index : new int[] {CONSTANT, REVERSED}) {
+                    if (value(field, index) == comparator) {
+                        return new Name(owner.getName(), field.getName(), index);
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Adds the classes whose code has created a comparator, or the lambdas that the JDK has composed it of. */
+    private static void addAuthors(@Nullable Object part, Set<Class<?>> owners) {
+        if (part instanceof SerializedLambda lambda) {
+            for (int i = 0; i < lambda.getCapturedArgCount(); i++) {
+                addAuthors(lambda.getCapturedArg(i), owners);
+            }
+        } else if (part instanceof Object[] captured) {
+            for (Object each : captured) {
+                addAuthors(each instanceof Object[] ? null : each, owners);
+            }
+        } else if (part != null && !StateTypes.isPlatform(part.getClass())) {
+            Class<?> outer = part.getClass().getEnclosingClass();
+            addNest(outer == null ? part.getClass() : outer, owners);
+        } else if (part instanceof Comparator && part instanceof Serializable) {
+            Shown.by(part).forEach(each -> addAuthors(each, owners));
+        }
+    }
+
+    private static void addNest(Class<?> member, Set<Class<?>> owners) {
+        if (!owners.contains(member)) {
+            Collections.addAll(owners, member.getNestMembers());
+        }
+    }
+
+    /** Returns the comparator with a name; null if its field no longer exists. */
+    public static @Nullable Object resolve(Name name, StateTypes types) {
+        try {
+            for (Field each : FIELDS.get(types.load(name.owner(), Object.class))) {
+                if (each.getName().equals(name.field())
+                        || EnumSerializer.formerNames(each).contains(name.field())) {
+                    Comparator<?> order = (Comparator<?>) value(each, CONSTANT);
+                    return order == null || name.index() == CONSTANT ? order : order.reversed();
+                }
+            }
+            return null;
+        } catch (ClassNotFoundException gone) {
+            return null;
+        }
+    }
+
+    private static @Nullable Object value(Field field, int index) {
+        try {
+            Comparator<?> order = (Comparator<?>) field.get(null);
+            if (order == null || index == CONSTANT) {
+                return order;
+            }
+            return order.getClass() == REVERSING ? order.reversed() : null;
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+}

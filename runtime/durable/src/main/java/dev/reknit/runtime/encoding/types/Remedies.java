@@ -1,0 +1,17 @@
+package dev.reknit.runtime.encoding.types;
+
+/** The advice on types that cannot be saved, which the build and the runtime give alike. None of it loses data. */
+public final class Remedies {
+    /** For a type without a serializer. The sentence continues with how to exclude the field. */
+    public static final String UNSUPPORTED =
+            "keep its data in supported types, or provide a StateCodec for it; if it holds no data";
+
+    private Remedies() {}
+
+    /** Returns the advice for a subclass of the JDK class with a binary name. */
+    public static String forSubclassOf(String base) {
+        return base.equals("java.util.LinkedHashMap")
+                ? "use LinkedHashMap itself, and remove the eldest entry after each put if the size is limited"
+                : "keep the data in fields of a class that does not extend it";
+    }
+}

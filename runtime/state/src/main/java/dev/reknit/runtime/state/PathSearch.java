@@ -1,0 +1,85 @@
+package dev.reknit.runtime.state;
+
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the shortest path from an object to one of its parts, for a message. Not thread-safe. */
+final class PathSearch implements Codec.References {
+    private final Deque<Reached> ahead = new ArrayDeque<>();
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Object target;
+    private final int limit;
+    private @Nullable ObjectPath current;
+    private @Nullable ObjectPath found;
+
+    private record Reached(Object object, ObjectPath path) {}
+
+    private PathSearch(Object target, int limit) {
+        this.target = target;
+        this.limit = limit;
+    }
+
+    /** Returns the path; null if the target is not among the nearest {@code limit} objects. */
+    static @Nullable ObjectPath find(Object root, Object target, int limit) {
+        PathSearch search = new PathSearch(target, limit);
+        UndoLog paused = UndoLog.pause();
+        try {
+            search.reach(root, root.getClass());
+            while (search.found == null && !search.ahead.isEmpty()) {
+                search.visit(search.ahead.remove());
+            }
+        } finally {
+            UndoLog.resume(paused);
+        }
+        return search.found;
+    }
+
+    private void visit(Reached next) {
+        current = next.path();
+        for (Codec<?, ?> each : PartLayout.of(next.object()).codecs()) {
+            follow(each, next.object());
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The codec is that of the object's class.
+    private <T, S> void follow(Codec<T, S> codec, Object object) {
+        try {
+            codec.references(codec.read((T) object), this);
+        } catch (Error fatal) {
+            throw fatal;
+        } catch (Throwable changing) {
+            // Another thread is changing the object, so the search continues without it.
+        }
+    }
+
+    private void reach(@Nullable Object object, Object step) {
+        if (object == target && found == null) {
+            found = new ObjectPath(current, step);
+        } else if (object != null
+                && seen.size() < limit
+                && !PartLayout.of(object).codecs().isEmpty()
+                && seen.add(object)) {
+            ahead.add(new Reached(object, new ObjectPath(current, step)));
+        }
+    }
+
+    @Override
+    public void field(@Nullable Object value, String name) {
+        reach(value, name);
+    }
+
+    @Override
+    public void element(@Nullable Object value, int index) {
+        reach(value, index);
+    }
+
+    @Override
+    public void entry(@Nullable Object key, @Nullable Object value) {
+        reach(key, new ObjectPath.Key(key));
+        reach(value, new ObjectPath.Value(key));
+    }
+}

@@ -1,0 +1,9 @@
+package it.domain;
+
+public class Order {
+    private int payments;
+
+    public int pay() {
+        return ++payments;
+    }
+}

@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>dev.reknit.it</groupId>
+        <artifactId>domain-module</artifactId>
+        <version>1</version>
+    </parent>
+
+    <artifactId>domain</artifactId>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-maven-plugin</artifactId>
+                <configuration>
+                    <state>true</state>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
+</project>
