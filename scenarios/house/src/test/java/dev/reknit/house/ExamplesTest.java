@@ -61,7 +61,9 @@ class ExamplesTest {
         test(woven);
         List<Program> programs =
                 pages.stream().flatMap(each -> each.programs().stream()).toList();
-        assertThat(programs).isNotEmpty();
+        if (SELECTED.pattern().isEmpty()) {
+            assertThat(programs).isNotEmpty();
+        }
         SoftAssertions all = new SoftAssertions();
         for (Program each : programs) {
             Path errors = folder.resolve(each.name() + ".errors");

@@ -264,15 +264,16 @@ class ClientMatrixTest {
 
     private static int documented(Cell cell) throws IOException {
         String attempts = cell.declared
-                ? entry("reference/http-client.md", cell.post ? "a POST, or" : "a GET, or", cell)
-                : entry("policies/undeclared.md", cell.library.title + " | 1 / 1 |", cell)
-                        .split("/")[cell.post ? 1 : 0];
+                ? entry("reference/http-client.md", cell.post ? "a POST" : "a GET", cell)
+                : entry("policies/undeclared.md", cell.library.title, cell).split("/")[cell.post ? 1 : 0];
         return Integer.parseInt(attempts.strip());
     }
 
-    private static String entry(String page, String beginning, Cell cell) throws IOException {
+    /** Reads the row of the table of attempts whose first cell lists the subject. */
+    private static String entry(String page, String subject, Cell cell) throws IOException {
         String row = Files.readAllLines(Path.of("../../docs", page)).stream()
-                .filter(each -> each.startsWith("| " + beginning))
+                .dropWhile(each -> !each.contains("| 404 | 429 |"))
+                .filter(each -> each.startsWith("| " + subject) || each.contains(", " + subject))
                 .findFirst()
                 .orElseThrow();
         return row.split("\\|")[COLUMNS.get(cell.behavior)];
