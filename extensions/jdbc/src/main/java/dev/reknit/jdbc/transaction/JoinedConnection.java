@@ -67,12 +67,12 @@ public final class JoinedConnection implements InvocationHandler {
      *
      * @param unit null if the thread had no unit
      */
-    private record Start(@Nullable AtomicUnit unit, long keptCalls, boolean isInCall) {
-        private static final Start OUTSIDE = new Start(null, 0, false);
+    private record Start(@Nullable AtomicUnit unit, long keptCalls, long joinedChanges, boolean isInCall) {
+        private static final Start OUTSIDE = new Start(null, 0, 0, false);
 
         static Start now() {
             AtomicUnit unit = AtomicUnit.current();
-            return unit == null ? OUTSIDE : new Start(unit, unit.keptCalls(), unit.isCalling());
+            return unit == null ? OUTSIDE : new Start(unit, unit.keptCalls(), unit.joinedChanges(), unit.isCalling());
         }
     }
 
@@ -435,7 +435,7 @@ public final class JoinedConnection implements InvocationHandler {
         if (unit == null || unit != began.unit() || !isInTransaction() || unit.keptCalls() == began.keptCalls()) {
             return false;
         }
-        boolean is = !commits || mayHaveWritten();
+        boolean is = !commits || (isManaged() && unit.joinedChanges() != began.joinedChanges()) || mayHaveWritten();
         if (is) {
             unit.setRollbackOnly(SPLIT);
         }

@@ -248,11 +248,13 @@ public class SurroundingTransactionTest {
             ann().add(1);
             second.executeWithoutResult(status -> insert(ann().amounts().get(0)));
         });
-        assertThatThrownBy(() -> commit(() -> {
-                    ann().add(100);
-                    second.executeWithoutResult(status -> pay(200));
-                }))
-                .hasStackTraceContaining("cannot commit apart");
+        for (Runnable change : List.<Runnable>of(() -> pay(200), () -> ann().add(300))) {
+            assertThatThrownBy(() -> commit(() -> {
+                        ann().add(100);
+                        second.executeWithoutResult(status -> change.run());
+                    }))
+                    .hasStackTraceContaining("cannot commit apart");
+        }
         assertBoth(1);
     }
 

@@ -52,6 +52,7 @@ public final class AtomicUnit extends HeldLocks {
     private int calls;
 
     private long keptCalls;
+    private long joinedChanges;
 
     /** The reason why this unit can only be rolled back, if any. */
     private @Nullable String rollbackOnly;
@@ -432,6 +433,17 @@ public final class AtomicUnit extends HeldLocks {
     @Override
     protected void joinedCallChanged() {
         keptCall();
+        joinedChanges++;
+    }
+
+    /**
+     * Returns the number of calls that have changed an object of a store with {@code joinTransactions}.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    public long joinedChanges() {
+        return joinedChanges;
     }
 
     @Override

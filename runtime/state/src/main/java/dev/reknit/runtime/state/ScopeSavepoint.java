@@ -9,8 +9,8 @@ final class ScopeSavepoint implements UndoPoint {
     private final int depth;
     private final int locks;
 
-    /** Changes when a call begins, and when an object is saved or passed to code without barriers. */
-    private record Progress(long scopes, int entries, int touches) {}
+    /** Changes when a call begins or ends, and when an object is saved or passed to code without barriers. */
+    private record Progress(long scopes, long innermost, int entries, int touches) {}
 
     private ScopeSavepoint(UndoLog log, HeldLocks unit) {
         this.log = log;
@@ -27,7 +27,10 @@ final class ScopeSavepoint implements UndoPoint {
 
     static Object progress(UndoLog log) {
         return new Progress(
-                log.epochs().peek(), log.mark(), log.scope(log.depth() - 1).touchCount());
+                log.epochs().peek(),
+                log.scopeEpoch(),
+                log.mark(),
+                log.scope(log.depth() - 1).touchCount());
     }
 
     /** Returns whether all open scopes from a depth on are savepoints. */
