@@ -195,9 +195,8 @@ public class SharedTransactionsTest {
         Runnable transfer = () -> one.transfer("ann", "bob", () -> Program.run(source, ROW));
         transfer.run();
         transfer.run();
-        int before = wire.messages();
         transfer.run();
-        wire.cutAt(2 * wire.messages() - before, hasCommitted);
+        wire.beforeCommit(() -> wire.cutAt(wire.messages(), hasCommitted));
         one.wire.before(
                 one.wire.messages() + 1 + statementsBeforeLocks(2),
                 () -> other.start(() -> {
