@@ -4,9 +4,10 @@ import dev.reknit.jdbc.folder.FileRow;
 import dev.reknit.jdbc.folder.Pieces;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +28,17 @@ final class ObjectFiles {
     private final NavigableMap<Long, StoredFile> files;
     private final boolean hasContents;
 
+    /** The sum of the hashes of the files. */
+    private long checksum;
+
     /** @param newest null if the file has no pieces */
     private record StoredFile(FileRow row, @Nullable Chunk newest) {
         long sum() {
             return newest == null ? 0 : newest.sum;
+        }
+
+        long hash() {
+            return mix(mix(mix(mix(0, row.number()), row.name().hashCode()), row.size()), sum());
         }
     }
 
@@ -70,12 +78,19 @@ final class ObjectFiles {
     // ---- changes
 
     ObjectFiles copy() {
-        return new ObjectFiles(new TreeMap<>(files), hasContents);
+        ObjectFiles copy = new ObjectFiles(new TreeMap<>(files), hasContents);
+        copy.checksum = checksum;
+        return copy;
+    }
+
+    private void put(StoredFile file) {
+        StoredFile before = files.put(file.row.number(), file);
+        checksum += file.hash() - (before == null ? 0 : before.hash());
     }
 
     void save(FileRow row) {
         StoredFile before = files.get(row.number());
-        files.put(row.number(), new StoredFile(row, before == null ? null : before.newest));
+        put(new StoredFile(row, before == null ? null : before.newest));
     }
 
     /** Adds a piece whose number is higher than those of the file's other pieces. The file's row may follow. */
@@ -84,16 +99,19 @@ final class ObjectFiles {
         crc.update(data);
         long hash = mix(mix(mix(mix(0, position), number), data.length), crc.getValue());
         StoredFile before = files.getOrDefault(file, new StoredFile(new FileRow(file, "", 0), null));
-        files.put(file, new StoredFile(before.row, new Chunk(position, data, hash, before.newest)));
+        put(new StoredFile(before.row, new Chunk(position, data, hash, before.newest)));
     }
 
     void delete(long file) {
-        files.remove(file);
+        StoredFile before = files.remove(file);
+        checksum -= before == null ? 0 : before.hash();
     }
 
     /** Replaces the list of files. */
     void list(List<FileRow> rows) {
-        files.keySet().retainAll(rows.stream().map(FileRow::number).toList());
+        Set<Long> gone = new HashSet<>(files.keySet());
+        rows.forEach(each -> gone.remove(each.number()));
+        gone.forEach(this::delete);
         rows.forEach(this::save);
     }
 
@@ -103,8 +121,9 @@ final class ObjectFiles {
         return hasContents;
     }
 
-    List<FileRow> rows() {
-        return files.values().stream().map(StoredFile::row).toList();
+    /** Returns the files from a number on. */
+    List<FileRow> rowsFrom(long file) {
+        return files.tailMap(file).values().stream().map(StoredFile::row).toList();
     }
 
     /** Returns the highest number of a file; 0 if there is none. */
@@ -145,12 +164,7 @@ final class ObjectFiles {
     }
 
     long checksum() {
-        long hash = 0;
-        for (StoredFile each : files.values()) {
-            FileRow row = each.row;
-            hash = mix(mix(mix(mix(hash, row.number()), row.name().hashCode()), row.size()), each.sum());
-        }
-        return hash;
+        return checksum;
     }
 
     /** The finalizer of SplitMix64 (Steele, Lea and Flood, OOPSLA 2014), applied to a running hash. */
@@ -170,6 +184,9 @@ final class ObjectFiles {
         for (StoredFile before : earlier.files.values()) {
             long file = before.row.number();
             StoredFile now = files.get(file);
+            if (now == before) {
+                continue;
+            }
             if (now == null || !now.row.equals(before.row)) {
                 return false;
             }
@@ -181,12 +198,8 @@ final class ObjectFiles {
                 return false;
             }
         }
-        for (Map.Entry<Long, StoredFile> each : files.entrySet()) {
-            if (!earlier.files.containsKey(each.getKey())
-                    && !each.getValue().row.name().endsWith(SEGMENT)) {
-                return false;
-            }
-        }
-        return true;
+        List<FileRow> added = rowsFrom(earlier.lastFile() + 1);
+        return files.size() == earlier.files.size() + added.size()
+                && added.stream().allMatch(each -> each.name().endsWith(SEGMENT));
     }
 }

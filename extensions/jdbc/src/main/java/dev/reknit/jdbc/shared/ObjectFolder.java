@@ -43,7 +43,7 @@ public final class ObjectFolder implements RemoteFolder {
 
     ObjectFolder(FolderRows rows, ObjectFiles loaded) {
         this.rows = rows;
-        for (FileRow each : loaded.rows()) {
+        for (FileRow each : loaded.rowsFrom(0)) {
             add(each).prefetched = loaded.hasContents() ? loaded.read(each.number(), 0, (int) each.size()) : null;
         }
     }
@@ -56,11 +56,11 @@ public final class ObjectFolder implements RemoteFolder {
         return file;
     }
 
-    /** Takes over a later version, which {@linkplain ObjectFiles#continues continues} the files of this folder. */
-    void continueWith(ObjectFiles later) {
+    /** Takes over the files that another process has appended to or created. */
+    void continueWith(List<FileRow> changed) {
         lock.lock();
         try {
-            for (FileRow each : later.rows()) {
+            for (FileRow each : changed) {
                 BufferedFile file = files.get(each.name());
                 file = file == null ? add(each) : file;
                 file.written = file.size;

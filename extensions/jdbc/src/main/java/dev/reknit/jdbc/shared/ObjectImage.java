@@ -115,7 +115,7 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
             return false;
         }
         committed = new Committed(later, files);
-        folder.continueWith(files);
+        folder.continueWith(files.rowsFrom(before.lastSegment()));
         store.catchUp(reader);
         Reference.reachabilityFence(files);
         return true;

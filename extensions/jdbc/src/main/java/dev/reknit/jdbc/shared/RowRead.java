@@ -61,16 +61,13 @@ final class RowRead implements Version {
         FileQuery query = firstQuery();
         while (true) {
             boolean exists = select(query, running);
-            FileQuery larger = query == null ? null : query.larger();
-            if (exists && !ObjectRows.EVERYBODY.equals(owner)) {
+            if (!exists && (query == null || !query.isWhole())) {
+                query = FileQuery.all(name.ofLease());
+            } else if (exists && !ObjectRows.EVERYBODY.equals(owner)) {
                 store.share(subject);
             } else if (!exists && mayBeRenamed && store.adoptFormerName(subject)) {
                 mayBeRenamed = false;
-            } else if (larger != null) {
-                query = larger;
-            } else if (!takeFiles(query)) {
-                query = FileQuery.all(name.ofLease());
-            } else {
+            } else if ((query = takeFiles(query)) == null) {
                 if (known != null) {
                     known.checkNotLost(earlier, found);
                 }
@@ -84,20 +81,25 @@ final class RowRead implements Version {
         if (known == null || earlier.isBlank() || (base == null && known.isDiscarded())) {
             return FileQuery.all(name.ofLease());
         }
-        return base == null ? null : FileQuery.after(earlier, base);
+        return base == null
+                ? null
+                : FileQuery.after(earlier, base, store.database().dialect());
     }
 
-    /** Returns false if the files have to be read whole. */
-    private boolean takeFiles(@Nullable FileQuery query) {
+    /** Takes the files of the found version, or else returns the query to run next. */
+    private @Nullable FileQuery takeFiles(@Nullable FileQuery query) {
         if (found.isBlank()) {
             files = ObjectFiles.empty();
         } else if (found.equals(earlier) && (base != null || query == null)) {
             files = base;
-            return true;
+        } else if (query == null) {
+            return FileQuery.all(found.id());
         } else {
-            files = query == null ? null : query.files(found);
+            FileQuery next = query.next(found);
+            files = next == null ? query.files() : null;
+            return next;
         }
-        return files != null;
+        return null;
     }
 
     private boolean select(@Nullable FileQuery query, @Nullable RowTransaction running) throws IOException {
@@ -109,20 +111,25 @@ final class RowRead implements Version {
         return running != null ? running.query(work) : database.query(work);
     }
 
-    /** Runs the query. It starts at {@code reknit_lease}, which also lists the objects that are not migrated. */
+    /** A query for all files starts at {@code reknit_lease}, which also lists the objects that are not migrated. */
     private boolean select(Connection connection, @Nullable FileQuery query) throws SQLException {
+        boolean isWhole = query != null && query.isWhole();
         String kind = store.database().dialect() == Dialect.POSTGRESQL
                 ? "case when pg_is_in_recovery() then " + STANDBY + " else " + VERSION + " end"
                 : "" + VERSION;
-        String sql = "select " + kind + ", n.id, o.owner, o.version, o.since, null from (select 1 as x) one"
-                + " left join reknit_lease n on n.name = ? left join reknit_object o on o.id = n.id";
+        String sql = isWhole
+                ? "select " + kind + ", n.id, o.owner, o.version, o.since, null from (select 1 as x) one"
+                        + " left join reknit_lease n on n.name = ? left join reknit_object o on o.id = n.id"
+                : "select " + kind + ", id, owner, version, since, null from reknit_object where name = ?";
         List<Object> parameters = new ArrayList<>();
         if (query != null) {
             query.clear();
             sql = query.sql() + " union all " + sql;
             parameters.addAll(query.parameters());
         }
-        parameters.add(name.ofLease());
+        parameters.add(isWhole ? name.ofLease() : name.bytes());
+
+        found = RowVersion.ABSENT;
         Sql.list(connection, sql, row -> (query != null && query.add(row)) || addVersion(row), parameters.toArray());
         return found.id() != 0;
     }

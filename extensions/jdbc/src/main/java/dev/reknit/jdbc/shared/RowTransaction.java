@@ -166,7 +166,11 @@ final class RowTransaction implements VersionedStore.Transaction {
 
         RowLocks.Wanted wanted() {
             boolean isPipelined = database.dialect() == Dialect.POSTGRESQL;
-            return new RowLocks.Wanted(name, isPipelined && base != null ? FileQuery.after(earlier, base) : null);
+            return new RowLocks.Wanted(name, isPipelined && base != null ? changes(base) : null);
+        }
+
+        FileQuery changes(ObjectFiles known) {
+            return FileQuery.after(earlier, known, database.dialect());
         }
 
         LockedVersion locked(RowLocks.Locked row) {
@@ -229,21 +233,18 @@ final class RowTransaction implements VersionedStore.Transaction {
             if (version.isBlank()) {
                 return ObjectFiles.empty();
             }
-            ObjectFiles base = version.id() == request.earlier.id() ? request.base : null;
-            ObjectFiles found = version.equals(request.earlier) ? base : null;
-            if (found == null && base != null) {
-                FileQuery changes = row.changes();
-                found = complete(changes != null ? changes : run(FileQuery.after(request.earlier, base)))
-                        .files(version);
+            ObjectFiles base = request.base;
+            if (base != null && version.equals(request.earlier)) {
+                return base;
             }
-            return found != null
-                    ? found
-                    : complete(run(FileQuery.all(version.id()))).files();
-        }
-
-        private FileQuery complete(FileQuery first) throws IOException {
-            FileQuery larger = first.larger();
-            return larger == null ? first : run(larger);
+            FileQuery query = row.changes();
+            if (query == null) {
+                query = run(base == null ? FileQuery.all(version.id()) : request.changes(base));
+            }
+            for (FileQuery next = query.next(version); next != null; next = query.next(version)) {
+                query = run(next);
+            }
+            return query.files();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.reknit.jdbc.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.jdbc.Instance;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.jdbc.Warehouse;
@@ -10,6 +11,7 @@ import dev.reknit.jdbc.Warehouse.Part;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.jdbc.woven.Depot;
 import dev.reknit.runtime.durable.Checkpoints;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -89,6 +91,24 @@ public class CatchUpTest {
             assertThat(other.warehouse("north").marker()).isSameAs(marker);
         }
         assertThat(other.warehouse("north").contents()).isEqualTo(model.contents());
+    }
+
+    /** The clock of a node stands still, so all these calls are within a second of the checkpoint. */
+    @Test
+    @Tag("integration")
+    void busyObject_postponesItsCheckpoint_soThatOthersNeedNotReload() {
+        change(one, Part.FIELD, 0);
+        Checkpoints.checkpoint(one.warehouse("north"));
+        Object marker = other.warehouse("north").marker();
+        for (int seed = 0; seed < 200; seed++) {
+            change(one, Part.FIELD, seed);
+        }
+        assertThat(other.warehouse("north").marker()).isSameAs(marker);
+
+        one.skip(Duration.ofSeconds(1));
+        change(one, Part.FIELD, 0);
+        Instance.await(() -> other.warehouse("north").marker() != marker);
+        assertStoredStateIsTheModel();
     }
 
     @Test

@@ -122,6 +122,24 @@ public abstract class SharedCosts {
     }
 
     @Test
+    void checkpointOfAnotherProcess_isFetched_butNotTheOlderFiles() {
+        try (SharedNode other = new SharedNode(database).pause()) {
+            Warehouse there = other.warehouse("north");
+            there.fill(Part.BYTES, 5 << 20);
+            there.change(Part.FIELD, 0);
+            Checkpoints.checkpoint(there);
+            Warehouse here = node.warehouse("north");
+            there.change(Part.FIELD, 0);
+            Checkpoints.checkpoint(there);
+
+            Cost cost = cost(() -> assertThat(here.count()).isEqualTo(2));
+            assertThat(cost.statements).isLessThanOrEqualTo(2);
+            assertThat(cost.bytesRead).isLessThan(10_000);
+            assertThat(here.contents()).isEqualTo(there.contents());
+        }
+    }
+
+    @Test
     void transferWithARow_afterChangesByAnotherProcess_takesFourRoundTrips_andNoDecisionRow() {
         Program.createLedger(database);
         DataSource source = node.call(() -> AtomicDataSource.of(node.wire));

@@ -77,7 +77,8 @@ final class GrowingSegments {
         }
         readOn(lastHeader, last.file(), last.end(), last.offsets(), reader);
         for (long first : Segments.in(folder)) {
-            if (firsts.add(first)) {
+            if (first > firsts.last()) {
+                firsts.add(first);
                 DataFile file = folder.open(Segments.name(first));
                 FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first);
                 if (header == null || header.id() != id || first != written + 1) {

@@ -8,10 +8,13 @@ public final class LogVolume {
     private static final long LIMIT = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /**
-     * The limit for an object in a shared store. It is low because each process that acquires the object reads its
-     * whole journal.
+     * The limit for an object in a shared store. It is low because each process that loads the object reads its whole
+     * journal.
      */
     private static final long SHARED_LIMIT = 8 << 10;
+
+    /** The limit for such an object while it is changed many times a second. */
+    private static final long BUSY_LIMIT = 256 << 10;
 
     /** The memory that recovery needs for a record besides its changes. */
     private static final int RECORD_OVERHEAD = 64;
@@ -94,6 +97,11 @@ public final class LogVolume {
      */
     public boolean exceedsState() {
         return bytes > 2 * stateBytes + SMALL;
+    }
+
+    /** Returns whether the checkpoint of a shared object must not be postponed any longer. */
+    public boolean isOverdue() {
+        return bytes + records * RECORD_OVERHEAD > Math.max(BUSY_LIMIT, stateBytes);
     }
 
     /** Returns whether a checkpoint is due, so that recovery fits into the heap. */

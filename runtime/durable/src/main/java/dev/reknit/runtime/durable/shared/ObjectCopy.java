@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
@@ -22,6 +23,7 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 final class ObjectCopy {
     /** The classes whose unsaved fields do not depend on the state. */
     private static final Set<Class<?>> INDEPENDENT = Set.of(Outbox.class);
+
+    private static final long MIN_CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final SharedHome home;
     private final Object self;
@@ -68,6 +72,14 @@ final class ObjectCopy {
 
     private boolean wasSaved;
 
+    /** The newest checkpoint file, and the time at which this process found that it had changed. */
+    private @Nullable StoredCheckpoint newestFile;
+
+    private long newestFileNanos;
+
+    /** Whether the last update has replaced the state, although no checkpoint was written. */
+    private boolean readsWholeJournal;
+
     ObjectCopy(SharedHome home, DurableObject durable, Image image, ObjectExtension extension) {
         this.home = home;
         this.self = Objects.requireNonNull(durable.object());
@@ -77,6 +89,7 @@ final class ObjectCopy {
         this.image = image;
         this.wasSaved = isSaved(durable);
         this.pristine = !wasSaved;
+        this.newestFileNanos = home.environment().clock().nanoTime() - MIN_CHECKPOINT_INTERVAL_NANOS;
         durable.context().extend(extension);
     }
 
@@ -118,8 +131,10 @@ final class ObjectCopy {
         beginChanges();
         try (Environment.Binding here = home.environment().bind()) {
             UndoLog.apart(() -> {
-                if (!catchUp(version)) {
+                readsWholeJournal = !catchUp(version);
+                if (readsWholeJournal) {
                     replace(version.open());
+                    readsWholeJournal = !noteNewestFile();
                 }
             });
             return true;
@@ -174,6 +189,32 @@ final class ObjectCopy {
             throw new StateReadException("Only a recovery can read the record at position " + record.position());
         }
         durable.store().index().read(record);
+    }
+
+    /**
+     * Returns whether a checkpoint that the size of the journal calls for should wait. Each checkpoint makes the other
+     * processes reload the object, whereas catching up does not depend on that size.
+     */
+    boolean postponesCheckpoint() {
+        return !readsWholeJournal
+                && home.environment().clock().nanoTime() - newestFileNanos < MIN_CHECKPOINT_INTERVAL_NANOS
+                && !durable.unsaved().volume().isOverdue();
+    }
+
+    /** Notes that this process may have written a checkpoint. */
+    void checkpointed() {
+        boolean unused = noteNewestFile();
+    }
+
+    /** Returns whether the newest checkpoint file has changed. */
+    private boolean noteNewestFile() {
+        StoredCheckpoint file = durable.calls().newestFile();
+        boolean isNew = file != null && (newestFile == null || newestFile.number() != file.number());
+        if (isNew) {
+            newestFile = file;
+            newestFileNanos = home.environment().clock().nanoTime();
+        }
+        return isNew;
     }
 
     /** Returns a hash of the field types of the state's classes. */
@@ -309,6 +350,9 @@ final class ObjectCopy {
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
+        if (!updating) {
+            newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
+        }
     }
 
     /**

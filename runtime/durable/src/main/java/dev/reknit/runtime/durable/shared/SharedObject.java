@@ -315,7 +315,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             checkpoint(reason, needed);
             return CompletableFuture.completedFuture(null);
         }
-        if (reason == CheckpointReason.LOG_SIZE && fileRequested.getAndSet(true)) {
+        if (reason == CheckpointReason.LOG_SIZE
+                && ((lock.isHeldByCurrentThread() && copy.postponesCheckpoint()) || fileRequested.getAndSet(true))) {
             return CompletableFuture.completedFuture(null);
         }
         return CompletableFuture.runAsync(() -> checkpointOrReport(reason, needed), BACKGROUND);
@@ -363,9 +364,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     private boolean writeFile(CheckpointReason reason, boolean needed) {
         DurableObject durable = copy.durable();
-        boolean isDue = reason != CheckpointReason.LOG_SIZE || durable.calls().needsFile();
+        boolean isDue =
+                reason != CheckpointReason.LOG_SIZE || (durable.calls().needsFile() && !copy.postponesCheckpoint());
         if (needed || (isDue && !copy.hasEnded())) {
             durable.checkpointer().writeNow(self, reason, needed);
+            copy.checkpointed();
         }
         return isDue;
     }
