@@ -85,7 +85,7 @@ public final class CheckpointedCheck implements Check {
         }
         checkOnlyAboutCalls(subject, Map.of(), problems);
         if (subject.annotation().flag("readOnly")) {
-            checkReadOnly(subject, method, problems);
+            checkReadOnly(subject, problems);
         }
         StateWalk walk = StateWalk.captured(subject.types());
         if (arguments) {
@@ -97,17 +97,15 @@ public final class CheckpointedCheck implements Check {
         checkState(subject, problems, walk);
     }
 
-    private static void checkReadOnly(Subject subject, MethodModel method, Problems problems) {
+    private static void checkReadOnly(Subject subject, Problems problems) {
         String descriptor = subject.annotation().written().descriptor();
-        String why = null;
         if (subject.index().annotation(subject.type(), descriptor).isEmpty()) {
-            why = "applies only to the methods of a durable class; put @Checkpointed on the class, or remove it";
-        } else if (method.annotation(JournaledCheck.ANNOTATION).isPresent()
-                || method.annotation(AtomicCheck.ANNOTATION).isPresent()) {
-            why = "contradicts @Journaled and @Atomic, which commit changes; remove one of them";
-        }
-        if (why != null) {
-            problems.error(subject, "readOnly", true, "false", why);
+            problems.error(
+                    subject,
+                    "readOnly",
+                    true,
+                    "false",
+                    "applies only to the methods of a durable class; put @Checkpointed on the class, or remove it");
         }
     }
 

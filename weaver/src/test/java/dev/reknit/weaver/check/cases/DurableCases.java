@@ -246,14 +246,6 @@ final class DurableCases {
         int right() {
             return count;
         }
-
-        @Journaled
-        @Checkpointed(readOnly = true)
-        @Expect("error: @Checkpointed.readOnly = true: contradicts @Journaled and @Atomic, which commit changes;"
-                + " remove one of them; allowed: false")
-        void change() {
-            count++;
-        }
     }
 
     static class ReadOnlyButNotDurable {
