@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures the cold start in about a minute, and replaces its table in docs/performance.md. Then prints the start of a
-# program with the agent and without, on one core. Build first: mvn package -Pjars -pl benchmarks,agent -am
+# program with the agent and without, on one core; the argument "first" omits that.
+# Build first: mvn package -Pjars -pl benchmarks,agent -am
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -14,6 +15,9 @@ mkdir -p "$out"/{first,agent}/"$version"
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/first"
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/first" ../docs/performance.md
 
+if [ "${1:-}" = first ]; then
+    exit
+fi
 if command -v taskset > /dev/null; then
     java=(taskset -c 0 "${java[@]}")
 fi

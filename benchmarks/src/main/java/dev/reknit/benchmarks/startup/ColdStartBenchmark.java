@@ -21,7 +21,7 @@ public final class ColdStartBenchmark {
     private static final String RESILIENCE4J = "resilience4j-(core|retry|circuitbreaker)";
 
     private static final String SUCCEEDS = "first call, succeeds";
-    private static final String CONFIGURED = "first call with a settings file, succeeds";
+    private static final String UNCONFIGURED = "first call without settings, succeeds";
     private static final String FAILS = "first call, fails once";
     private static final String STORE = "opening a store, and one durable change";
 
@@ -42,14 +42,14 @@ public final class ColdStartBenchmark {
 
     /**
      * Runs the benchmark. The arguments are the JSON file to write, a directory for the stores, and the number of
-     * rounds. The first round creates the stores.
+     * rounds. The first round creates the stores. The calls have a settings file, unless their name says otherwise.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<Case> cases = List.of(
                 Case.of(SUCCEEDS, "Reknit", REKNIT, "Reknit", "0"),
                 Case.of(SUCCEEDS, "Resilience4j", RESILIENCE4J, "Resilience4j", "0"),
                 Case.of(SUCCEEDS, "Failsafe", "/failsafe-", "Failsafe", "0"),
-                Case.of(CONFIGURED, "Reknit", REKNIT, "Reknit", "0"),
+                Case.of(UNCONFIGURED, "Reknit", REKNIT, "Reknit", "0"),
                 Case.of(FAILS, "Reknit", REKNIT, "Reknit", "1"),
                 Case.of(FAILS, "Resilience4j", RESILIENCE4J, "Resilience4j", "1"),
                 Case.of(FAILS, "Failsafe", "/failsafe-", "Failsafe", "1"),
@@ -61,7 +61,8 @@ public final class ColdStartBenchmark {
         Files.writeString(configured.resolve("reknit.properties"), "Retry/delay = 0\n");
         for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
             for (Case each : cases) {
-                each.nanos().add(run(each, each.use().equals(CONFIGURED) ? configured : directory));
+                boolean hasSettings = each.use().equals(SUCCEEDS) || each.use().equals(FAILS);
+                each.nanos().add(run(each, hasSettings ? configured : directory));
             }
         }
         new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(new File(arguments[0]), cases);

@@ -7,6 +7,7 @@ import dev.reknit.Key;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.io.IOException;
+import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -34,7 +34,11 @@ import java.util.stream.Stream;
 /** Loads, changes and fsyncs random carts among many, in Reknit and SQLite by turns, and prints the rates. */
 public final class KeyedObjectsRun {
     private static final int ROUNDS = 5;
-    private static final long TURN_SECONDS = 4;
+    private static final long TURN_SECONDS = 2;
+    private static final int MAX_WARM_UP_TURNS = 30;
+
+    /** The JIT has settled when it compiles for less than this in a turn. */
+    private static final long SETTLED_MILLIS = 50;
 
     private KeyedObjectsRun() {}
 
@@ -98,7 +102,7 @@ public final class KeyedObjectsRun {
         }
     }
 
-    /** Runs the benchmark. The arguments are an empty directory and the number of carts. */
+    /** Runs the benchmark. The arguments are an empty directory, the number of carts, and a list of thread counts. */
     public static void main(String[] arguments) throws Exception {
         Path folder = Path.of(arguments[0], "store");
         int carts = Integer.parseInt(arguments[1]);
@@ -108,14 +112,16 @@ public final class KeyedObjectsRun {
         }
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + Path.of(arguments[0], "carts.db"))) {
             Rows rows = new Rows(connection, carts);
-            for (int threads : List.of(1, 16)) {
+            Consumer<String> request = user -> Checkpoints.get(Cart.class, user).add();
+            for (String each : arguments[2].split(",", -1)) {
+                int threads = Integer.parseInt(each);
+                System.out.printf(
+                        "%d threads, turns of warm-up: Reknit %d, SQLite %d%n",
+                        threads, warmUp(threads, carts, request), warmUp(threads, carts, rows::add));
                 long[] reknit = new long[ROUNDS];
                 long[] sqlite = new long[ROUNDS];
                 for (int round = 0; round < ROUNDS; round++) {
-                    reknit[round] = rate(
-                            threads,
-                            carts,
-                            user -> Checkpoints.get(Cart.class, user).add());
+                    reknit[round] = rate(threads, carts, request);
                     sqlite[round] = rate(threads, carts, rows::add);
                 }
                 Arrays.sort(reknit);
@@ -126,6 +132,19 @@ public final class KeyedObjectsRun {
             }
         }
         reopen(folder, carts);
+    }
+
+    /** Runs turns until the JIT has settled, and returns their number. */
+    private static int warmUp(int threads, int carts, Consumer<String> request)
+            throws InterruptedException, ExecutionException {
+        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+        int turns = 0;
+        for (int quiet = 0; quiet < 2 && turns < MAX_WARM_UP_TURNS; turns++) {
+            long before = compiler.getTotalCompilationTime();
+            long unused = rate(threads, carts, request);
+            quiet = compiler.getTotalCompilationTime() - before < SETTLED_MILLIS ? quiet + 1 : 0;
+        }
+        return turns;
     }
 
     private static void reopen(Path folder, int carts) throws IOException {

@@ -72,7 +72,7 @@ class SpeedBenchmark {
         }
         Map<String, List<Double>> rates = new TreeMap<>();
         for (int turn = -WARM_UP; turn < TURNS; turn++) {
-            for (String each : System.getProperty("reknit.cases", "a-1,a-32,b-1,b-32")
+            for (String each : System.getProperty("reknit.cases", "a-1,a-16,b-1,b-16")
                     .replace('-', ' ')
                     .split(",")) {
                 for (String way : turn % 2 == 0 ? List.of("reknit", "ratis") : List.of("ratis", "reknit")) {
