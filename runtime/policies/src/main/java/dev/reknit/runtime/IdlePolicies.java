@@ -17,7 +17,6 @@ import dev.reknit.runtime.config.UnreachedDurations.Found;
 import java.lang.annotation.Annotation;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -55,7 +54,7 @@ final class IdlePolicies {
         if (built && !found.isEmpty()) {
             found.removeAll(among(written(method, inForce)));
         }
-        if (configured.isUsed()) {
+        if (configured.changesLists()) {
             List<Found> inLists = ConfiguredFailures.among(inForce);
             inLists.removeAll(ConfiguredFailures.among(written(method, inForce)));
             found.addAll(inLists);
@@ -88,38 +87,67 @@ final class IdlePolicies {
         return written;
     }
 
+    /** Selects by name, because a type test would load the annotations of policies that are not in use. */
     private static List<Found> among(List<Annotation> policies) {
-        List<Found> found = new ArrayList<>(
-                UnreachedDurations.among(policies.stream().map(Values::new).toList()));
+        List<Found> found = new ArrayList<>();
         for (Annotation each : policies) {
-            if (each instanceof Retry retry && retry.on().isEmpty()) {
-                new Values(each).checkFailures("retryOn", "abortOn", found);
-            } else if (each instanceof Fallback) {
-                new Values(each).checkFailures("applyOn", "skipOn", found);
-            } else if ((each instanceof CircuitBreaker breaker && breaker.slowCall() == 0)
-                    || (each instanceof Redundant redundant
-                            && redundant.accept().isEmpty())) {
-                new Values(each).checkFailures("failOn", "skipOn", found);
+            if (isA("Timeout", each)) {
+                found.addAll(UnreachedDurations.among(
+                        policies.stream().map(Values::new).toList()));
+            }
+        }
+        for (Annotation each : policies) {
+            if (isA("Retry", each) && each instanceof Retry retry && retry.on().isEmpty()) {
+                checkFailures(each, "retryOn", retry.retryOn(), "abortOn", retry.abortOn(), found);
+            } else if (isA("Fallback", each) && each instanceof Fallback fallback) {
+                checkFailures(each, "applyOn", fallback.applyOn(), "skipOn", fallback.skipOn(), found);
+            } else if (isA("CircuitBreaker", each)
+                    && each instanceof CircuitBreaker breaker
+                    && breaker.slowCall() == 0) {
+                checkFailures(each, "failOn", breaker.failOn(), "skipOn", breaker.skipOn(), found);
+            } else if (isA("Redundant", each)
+                    && each instanceof Redundant redundant
+                    && redundant.accept().isEmpty()) {
+                checkFailures(each, "failOn", redundant.failOn(), "skipOn", redundant.skipOn(), found);
             }
         }
         return found;
     }
 
-    private record Values(Annotation policy) implements UnreachedDurations.Values {
-        /** Finds exception lists that leave no failure for the policy to handle. */
-        void checkFailures(String on, String except, List<Found> found) {
-            Class<?>[] listed = (Class<?>[]) value(on);
-            if (listed.length == 0) {
-                found.add(new Found(name(), on, "is empty, so the policy never applies; list classes or remove it"));
-            } else if (Arrays.stream(listed).allMatch(each -> covers(except, each))) {
-                found.add(new Found(
-                        name(),
-                        except,
-                        "covers everything in " + on
-                                + " and takes precedence, so the policy never applies; narrow it or remove it"));
+    private static boolean isA(String policy, Annotation annotation) {
+        return annotation.annotationType().getSimpleName().equals(policy);
+    }
+
+    /** Finds exception lists that leave no failure for the policy to handle. */
+    private static void checkFailures(
+            Annotation policy, String on, Class<?>[] listed, String except, Class<?>[] excepted, List<Found> found) {
+        for (Class<?> each : listed) {
+            if (!covers(excepted, each)) {
+                return;
             }
         }
+        String name = policy.annotationType().getSimpleName();
+        if (listed.length == 0) {
+            found.add(new Found(name, on, "is empty, so the policy never applies; list classes or remove it"));
+        } else {
+            found.add(new Found(
+                    name,
+                    except,
+                    "covers everything in " + on
+                            + " and takes precedence, so the policy never applies; narrow it or remove it"));
+        }
+    }
 
+    private static boolean covers(Class<?>[] list, Class<?> failure) {
+        for (Class<?> each : list) {
+            if (each.isAssignableFrom(failure)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private record Values(Annotation policy) implements UnreachedDurations.Values {
         @Override
         public String name() {
             return policy.annotationType().getSimpleName();
@@ -142,11 +170,8 @@ final class IdlePolicies {
 
         @Override
         public boolean isForTimeouts(String on, String except) {
-            return covers(on, TimeoutException.class) && !covers(except, TimeoutException.class);
-        }
-
-        private boolean covers(String list, Class<?> failure) {
-            return Arrays.stream((Class<?>[]) value(list)).anyMatch(each -> each.isAssignableFrom(failure));
+            return covers((Class<?>[]) value(on), TimeoutException.class)
+                    && !covers((Class<?>[]) value(except), TimeoutException.class);
         }
 
         private Object value(String attribute) {

@@ -1,13 +1,17 @@
 package dev.reknit.runtime;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.runtime.config.Change;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Inputs;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.time.Daemons;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * then, plans are built from annotations alone. Like the configuration, this class examines each source once.
  * Thread-safe.
  */
-final class LazyConfiguration implements Runnable {
+final class LazyConfiguration implements Runnable, Consumer<Object> {
     /** The default of {@code reknit/config/poll}; setting that key creates the configuration. */
-    private static final long POLL_MILLIS = 2_000;
+    private static final long POLL_NANOS = 2_000_000_000;
 
     private final Environment environment;
     private volatile @Nullable Configuration configuration;
@@ -29,8 +33,8 @@ final class LazyConfiguration implements Runnable {
     @GuardedBy("this")
     private boolean processHasNoSettings;
 
-    @GuardedBy("this")
-    private boolean watching;
+    private volatile boolean watching;
+    private volatile long firstPollNanos;
 
     LazyConfiguration(Environment environment) {
         this.environment = environment;
@@ -45,11 +49,7 @@ final class LazyConfiguration implements Runnable {
     private synchronized Configuration create() {
         Configuration known = configuration;
         if (known == null) {
-            known = new Configuration(
-                    Inputs.ofProgram(),
-                    PolicyFactories::configurable,
-                    environment::publish,
-                    change -> environment.replan(change::concerns));
+            known = new Configuration(Inputs.ofProgram(), new ConfigurablePolicies(), this, this);
             if (processHasNoSettings) {
                 known.assumeEmpty(loadersWithoutFile);
             }
@@ -61,24 +61,33 @@ final class LazyConfiguration implements Runnable {
         return known;
     }
 
+    /** Receives the events and the changes of the configuration. */
+    @Override
+    public void accept(Object eventOrChange) {
+        if (eventOrChange instanceof Change change) {
+            environment.replan(change::concerns);
+        } else {
+            environment.publish((Event) eventOrChange);
+        }
+    }
+
     /** Returns whether nothing is configured for the classes of a loader. */
     boolean isEmpty(@Nullable ClassLoader loader) {
         return isUnneeded(loader) || get().isEmpty(loader);
     }
 
     /**
-     * Returns the configuration for building a plan; null if it does not exist and has no source. In that case, the
-     * system environment begins to watch for the file.
+     * Returns the configuration for building a plan; null if it does not exist and has no source. The system
+     * environment begins to watch the file.
      */
     @Nullable
     Configuration forPlan(@Nullable ClassLoader loader) {
-        if (!isUnneeded(loader)) {
-            return get();
+        Configuration needed = isUnneeded(loader) ? null : get();
+        if (environment == Environment.system() && !watching) {
+            // The configuration may publish events, so it is asked outside of the lock.
+            watch(needed == null ? POLL_NANOS : needed.deferFirstPoll());
         }
-        if (environment == Environment.system()) {
-            watch();
-        }
-        return null;
+        return needed;
     }
 
     private boolean isUnneeded(@Nullable ClassLoader loader) {
@@ -107,8 +116,10 @@ final class LazyConfiguration implements Runnable {
         return true;
     }
 
-    private synchronized void watch() {
-        if (!watching) {
+    /** Waits for the first poll on a plain thread, which starts much faster than the scheduler. */
+    private synchronized void watch(long nanos) {
+        if (!watching && nanos > 0) {
+            firstPollNanos = nanos;
             Daemons.create("reknit-config", this).start();
             watching = true;
         }
@@ -117,12 +128,14 @@ final class LazyConfiguration implements Runnable {
     /** Waits until the file or the configuration exists, and then leaves the polling to the configuration. */
     @Override
     public void run() {
+        long nanos = firstPollNanos;
         do {
             try {
-                Thread.sleep(POLL_MILLIS);
+                TimeUnit.NANOSECONDS.sleep(nanos);
             } catch (InterruptedException ignored) {
                 // Reloading must not end because an application interrupts all threads.
             }
+            nanos = POLL_NANOS;
         } while (configuration == null && !SourceProbe.workingFileMayExist());
         get().watchNow();
     }

@@ -6,7 +6,6 @@ import dev.reknit.RateLimit;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.config.Overrides;
-import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
@@ -53,7 +52,7 @@ final class Plan {
         this.annotations = annotations;
         this.configured = configured;
         this.classification = classification;
-        this.awaitsPermits = configured == null || configured.compatibility() != Compatibility.RESILIENCE4J;
+        this.awaitsPermits = configured == null || !configured.followsResilience4j();
         this.encloses = !classification.isDeclaredIdempotent() && (has("Retry") || has("Hedge") || has("Redundant"));
         this.slots = new int[policies.size()];
         for (int i = 0; i < slots.length; i++) {

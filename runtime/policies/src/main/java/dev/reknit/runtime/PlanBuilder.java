@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +102,8 @@ final class PlanBuilder {
         }
         // The weaver has checked a method's annotations as written, except for the use of its key. A guard has no such
         // check, and always has a key parameter.
-        if (configured != null || method.keyParameter() >= 0) {
+        if (method.keyParameter() >= 0
+                || (configured != null && (configured.isUsed() || !(method instanceof GuardedMethod)))) {
             IdlePolicies.report(method, annotations, environment, overrides());
         }
         if (policies.isEmpty() && declaresIdempotency()) {
@@ -167,9 +169,10 @@ final class PlanBuilder {
 
     /** Selects the method's own named configuration, else that of the object's class, else an inherited one. */
     private void selectConfiguration(Overrides configured) {
-        Configured named = method.annotation(Configured.class);
+        boolean mayBeNamed = mayNameConfiguration(method, context.bean());
+        Configured named = mayBeNamed ? method.annotation(Configured.class) : null;
         boolean own = named != null && method.isOfMethod(Configured.class);
-        for (Class<?> each = context.bean(); !own && each != null; each = each.getSuperclass()) {
+        for (Class<?> each = context.bean(); mayBeNamed && !own && each != null; each = each.getSuperclass()) {
             Configured ofClass = MetaAnnotations.by(each, Configured.class);
             if (ofClass != null) {
                 named = ofClass;
@@ -220,17 +223,21 @@ final class PlanBuilder {
     private <A extends Annotation> @Nullable A asConfigured(A written) {
         return configured == null
                 ? written
-                : configured.apply(written, method.isOfMethod(written.annotationType()), () -> explicit(written));
+                : configured.apply(written, method.isOfMethod(written.annotationType()), new Explicit(method, written));
     }
 
-    private Set<String> explicit(Annotation written) {
-        return method instanceof GuardedMethod
-                ? Declared.of(method.method(), method.site().owner()).explicit(written.annotationType())
-                : SyntheticAnnotation.explicit(written);
+    /** Supplies the names of the attributes that are written in an annotation. */
+    private record Explicit(Guarded method, Annotation written) implements Supplier<Set<String>> {
+        @Override
+        public Set<String> get() {
+            return method instanceof GuardedMethod
+                    ? Declared.of(method.method(), method.site().owner()).explicit(written.annotationType())
+                    : SyntheticAnnotation.explicit(written);
+        }
     }
 
     private Classification classification() {
-        if (configured == null && !method.mentions("Classify") && !method.mentions("Idempotent")) {
+        if (!mayHave("Classify") && !mayHave("Idempotent")) {
             return Classification.DEFAULT;
         }
         Classify classify = qualifier(Classify.class);
@@ -245,6 +252,10 @@ final class PlanBuilder {
                     + " configuration classifies; put @Classify on the method");
         }
         return classification;
+    }
+
+    private boolean mayHave(String qualifier) {
+        return method.mentions(qualifier) || (configured != null && configured.mayMention(qualifier));
     }
 
     private <A extends Annotation> @Nullable A qualifier(Class<A> annotation) {

@@ -1,7 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Probe;
-import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -11,7 +9,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -40,6 +37,8 @@ final class PolicyFactories {
 
     /** The policy of {@code reknit-backup}, which no service file lists. */
     private static final String BACKED_UP = "BackedUp";
+
+    private static final String PROBE = "Probe";
 
     /** Whether a service file or a module declares a factory. */
     private static final boolean ANY_DECLARED = isAnyDeclared();
@@ -98,27 +97,25 @@ final class PolicyFactories {
         }
     }
 
-    /** Returns the annotations that configuration keys can name. */
-    static Policies configurable() {
-        List<Class<? extends Annotation>> all = annotations();
-        all.addAll(Policies.QUALIFIERS);
-        all.add(Probe.class);
-        return Policies.of(all, PolicyFactories::placeOf);
+    /** Returns the annotation for one of the {@link #configurableNames}; null if its module is missing. */
+    static @Nullable Class<? extends Annotation> configurable(String name) {
+        if (BUILT_IN.containsKey(name) || Declared.QUALIFIERS.contains(name) || name.equals(PROBE)) {
+            return annotation(name);
+        }
+        for (PolicyFactory<?> each : extensions()) {
+            if (each.annotation().getSimpleName().equals(name)) {
+                return each.annotation();
+            }
+        }
+        return null;
     }
 
-    private static Optional<Policies.On> placeOf(Method method, Class<? extends Annotation> annotation) {
-        Declared declared = Declared.of(method);
-        return declared.annotation(annotation) == null
-                ? Optional.empty()
-                : Optional.of(declared.isOfMethod(annotation) ? Policies.On.METHOD : Policies.On.CLASS);
-    }
-
-    /** Returns at least the names in {@link #configurable}, without loading Reknit's own annotations. */
+    /** Returns at least the annotations that configuration keys can name, without loading Reknit's own. */
     static List<String> configurableNames() {
         List<String> names = new ArrayList<>(BUILT_IN.keySet());
         names.add(BACKED_UP);
         names.addAll(Declared.QUALIFIERS);
-        names.add("Probe");
+        names.add(PROBE);
         if (ANY_DECLARED) {
             for (PolicyFactory<?> each : extensions()) {
                 names.add(each.annotation().getSimpleName());

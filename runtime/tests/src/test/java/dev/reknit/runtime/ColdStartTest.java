@@ -66,21 +66,19 @@ class ColdStartTest {
             ~ResultRejectedException ~Retry
             """;
 
-    /** In addition, for a settings file. */
-    private static final String SETTINGS = """
-            ConfiguredFailures ConfiguredFailures$Listed IdlePolicies IdlePolicies$Values backup.BackedUpFactory
-            config.Amount config.Change config.ClassPathFiles config.ClassPathFiles$Copies config.Configuration
-            config.Defaults config.DoubtfulValueException config.Durations config.Inputs config.Key config.Numerals
-            config.Overrides config.Policies config.Policies$Holding config.PropertiesFile config.Reports
-            config.Setting config.Settings config.Source config.Source$Keys config.Source$Variables config.Sources
-            config.SyntheticAnnotation config.SyntheticAnnotation$1 config.SyntheticAnnotation$Attribute config.Target
-            config.Texts config.Texts$Text config.UnreachedDurations config.UnreachedDurations$Values config.Validity
-            config.Values config.Values$Classes config.WorkingFile config.WorkingFile$Stamp event.ConfigurationEvent
-            event.ConfigurationEvent$Doubtful event.EventCode internal.Compatibility internal.ForeignFailures
-            internal.MaxAttempts internal.Providers internal.Providers$Bundled time.Scheduler$Cancellable
-            time.SystemTime$Timer ~BackedUp ~Bulkhead ~BulkheadException ~Classify ~Configured ~Fallback ~Hedge
-            ~Idempotent ~InUnit ~LeaderOnly ~Locked ~Probe ~RateLimit ~RateLimitException ~Redundant ~RetryAfter
-            ~Timeout ~TimeoutException
+    /** In addition, for settings that do not concern the method. */
+    private static final String SOURCES = """
+            ConfigurablePolicies PlanBuilder$Explicit config.ClassPathFiles config.ClassPathFiles$Copies
+            config.Configuration config.Inputs config.Inputs$SystemProperties config.Overrides
+            config.Overrides$Applied config.Policies config.Policies$Holding config.Settings config.Source
+            config.Source$Keys config.Source$Variables config.Sources config.Target config.Values$Classes
+            config.WorkingFile config.WorkingFile$Stamp internal.MaxAttempts ~Classify ~Idempotent
+            """;
+
+    /** In addition, for a file with a setting of the method. */
+    private static final String SETTINGS = SOURCES + """
+            IdlePolicies config.Amount config.Durations config.Key config.Overrides$Attributes config.PropertiesFile
+            config.Setting config.SyntheticAnnotation config.Texts config.Texts$Text config.Values ~InUnit
             """;
 
     /** In addition, for a failed attempt and its log lines. */
@@ -102,13 +100,12 @@ class ColdStartTest {
     /** The resource with the top-level classes that opening a store and one commit may load. */
     private static final String STORE_CLASSES = "/store-classes.txt";
 
-    /** The number of classes and lambdas with a settings file, with a margin above the figure in {@code docs/performance.md}. */
-    private static final int MAX_WITH_SETTINGS = 240;
-
     private static final int MAX_STORE_LAMBDAS = 220;
 
     @TempDir
     Path directory;
+
+    private Map<String, String> variables = Map.of();
 
     static final class Begin {}
 
@@ -202,18 +199,24 @@ class ColdStartTest {
     }
 
     @Test
-    void firstRetry_loadsOnlyTheListedClasses() throws Exception {
-        assertLoads("fails", "retry.RetryLayer", WITHOUT_PLAN + PLAN + RETRY);
+    void firstCallWithASettingsFile_loadsOnlyTheListedClasses() throws Exception {
+        Files.writeString(directory.resolve("reknit.properties"), "Retry/delay = 0\n");
+
+        assertLoads("succeeds", "config.Durations", WITHOUT_PLAN + PLAN + SETTINGS);
     }
 
     @Test
-    void firstCallWithASettingsFile_loadsOnlyTheListedClasses() throws Exception {
-        Files.writeString(directory.resolve("reknit.properties"), "Retry/delay = 0\n");
-        Set<String> own = ownClasses(loadedBy("succeeds"));
+    void firstCallWithAnUnrelatedVariable_parsesNothing() throws Exception {
+        variables = Map.of("FEATURE_ENABLED", "true");
 
-        assertThat(own).contains("config.Configuration").hasSizeLessThanOrEqualTo(MAX_WITH_SETTINGS);
-        own.removeAll(List.of((WITHOUT_PLAN + PLAN + SETTINGS).split("\\s+")));
-        assertThat(own).as("classes that are not listed").allMatch(each -> each.contains("$$Lambda"));
+        assertLoads("succeeds", "config.Source$Variables", WITHOUT_PLAN + PLAN + SOURCES);
+    }
+
+    @Test
+    void firstRetry_loadsOnlyTheListedClasses() throws Exception {
+        Files.writeString(directory.resolve("reknit.properties"), "Retry/delay = 0ms\n");
+
+        assertLoads("fails", "retry.RetryLayer", WITHOUT_PLAN + PLAN + SETTINGS + RETRY);
     }
 
     @Test
@@ -324,7 +327,7 @@ class ColdStartTest {
 
     /** Returns the classes that the calling thread loads between the markers. */
     private List<String> loadedBy(String use) throws Exception {
-        NewJvm.run(directory, Map.of(), List.of("-Xlog:class+load:file=classes.log:tid"), ColdStartTest.class, use);
+        NewJvm.run(directory, variables, List.of("-Xlog:class+load:file=classes.log:tid"), ColdStartTest.class, use);
         List<String[]> threadAndClass = Files.readAllLines(directory.resolve("classes.log")).stream()
                 .map(line -> line.split("[] ]+"))
                 .dropWhile(each -> !each[1].equals(Begin.class.getName()))

@@ -6,6 +6,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,18 +49,32 @@ record Amount(long value, ChronoUnit unit) {
             ToLongFunction<String> written) {
         Map<String, Amount> all = new LinkedHashMap<>(set);
         for (String name : attributesIn(type, unitName)) {
-            all.computeIfAbsent(name, any -> new Amount(written.applyAsLong(name), current));
+            if (!all.containsKey(name)) {
+                all.put(name, new Amount(written.applyAsLong(name), current));
+            }
         }
-        ChronoUnit common = List.of(current, ChronoUnit.SECONDS, ChronoUnit.MILLIS).stream()
-                .filter(each -> all.values().stream().allMatch(amount -> amount.isWholeIn(each)))
-                .findFirst()
-                .orElse(ChronoUnit.NANOS);
+        ChronoUnit common = commonUnit(all.values(), current);
         Map<String, Object> values = new LinkedHashMap<>();
-        (common == current ? set : all).forEach((name, amount) -> values.put(name, amount.in(common)));
+        for (Map.Entry<String, Amount> each : (common == current ? set : all).entrySet()) {
+            values.put(each.getKey(), each.getValue().in(common));
+        }
         if (common != current) {
             values.put(unitName, common);
         }
         return values;
+    }
+
+    private static ChronoUnit commonUnit(Collection<Amount> amounts, ChronoUnit preferred) {
+        for (ChronoUnit unit : List.of(preferred, ChronoUnit.SECONDS, ChronoUnit.MILLIS)) {
+            boolean whole = true;
+            for (Amount each : amounts) {
+                whole = whole && each.isWholeIn(unit);
+            }
+            if (whole) {
+                return unit;
+            }
+        }
+        return ChronoUnit.NANOS;
     }
 
     /** Returns the names of an annotation's duration attributes that use the given unit attribute. */

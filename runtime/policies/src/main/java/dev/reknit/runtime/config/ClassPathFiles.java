@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.runtime.event.ConfigurationEvent;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,9 +12,9 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ final class ClassPathFiles {
     static final String NAME = SourceProbe.FILE;
 
     private final Map<ClassLoader, Copies> byLoader = new WeakHashMap<>();
-    private final Consumer<? super ConfigurationEvent> events;
+    private final Queue<Event> events;
 
     private record Copies(List<Source> sources, Set<String> places, List<UnreadFile> unread) {
         static final Copies NONE = new Copies(List.of(), Set.of(), List.of());
@@ -35,7 +36,7 @@ final class ClassPathFiles {
      *
      * @param events receives an event if a file is unreadable and skipped, or if its encoding was guessed
      */
-    ClassPathFiles(Consumer<? super ConfigurationEvent> events) {
+    ClassPathFiles(Queue<Event> events) {
         this.events = events;
     }
 
@@ -93,7 +94,7 @@ final class ClassPathFiles {
         try {
             return Collections.list(loader.getResources(NAME));
         } catch (IOException | RuntimeException failure) {
-            events.accept(new ConfigurationEvent.Unreadable(
+            events.add(new ConfigurationEvent.Unreadable(
                     NAME + " of the class loader " + loader, String.valueOf(failure.getMessage())));
             return List.of();
         }
@@ -107,7 +108,9 @@ final class ClassPathFiles {
             connection.setUseCaches(false);
             try (InputStream in = connection.getInputStream()) {
                 PropertiesFile file = PropertiesFile.read(name, in.readAllBytes());
-                ConfigurationEvent.Doubtful.tell(name, file.doubt(), events);
+                if (!file.doubt().isEmpty()) {
+                    ConfigurationEvent.Doubtful.tell(name, file.doubt(), events::add);
+                }
                 Source source = Source.of(file.settings());
                 if (!source.isEmpty()) {
                     into.add(source);
@@ -115,7 +118,7 @@ final class ClassPathFiles {
             }
         } catch (IOException | RuntimeException failure) {
             unread.add(UnreadFile.of(name, failure));
-            events.accept(new ConfigurationEvent.Unreadable(name, String.valueOf(failure.getMessage())));
+            events.add(new ConfigurationEvent.Unreadable(name, String.valueOf(failure.getMessage())));
         }
     }
 }

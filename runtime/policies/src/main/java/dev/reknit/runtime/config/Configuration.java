@@ -36,7 +36,9 @@ public final class Configuration {
     private final Sources sources;
     private final Consumer<? super Event> events;
     private final Consumer<? super Change> listener;
-    private final Reports reports = new Reports();
+
+    /** The keys of each problem that has been reported, by its text. */
+    private final Map<String, Set<String>> reports = new ConcurrentHashMap<>();
 
     /** Events about the sources, which are published once the locks of the sources are released. */
     private final Queue<Event> unreadable = new ConcurrentLinkedQueue<>();
@@ -55,6 +57,8 @@ public final class Configuration {
     /** The scheduler that will poll the file; null if there is none, and once polling has begun. */
     private final AtomicReference<@Nullable Scheduler> watch = new AtomicReference<>();
 
+    private volatile boolean firstPollDeferred;
+
     /**
      * Creates a configuration.
      *
@@ -69,7 +73,7 @@ public final class Configuration {
             Consumer<? super Event> events,
             Consumer<? super Change> listener) {
         this.policies = policies;
-        this.sources = new Sources(inputs, policies, unreadable::add);
+        this.sources = new Sources(inputs, policies, unreadable);
         this.events = events;
         this.listener = listener;
     }
@@ -95,6 +99,21 @@ public final class Configuration {
     public Configuration watchedBy(Scheduler scheduler) {
         watch.set(scheduler);
         return this;
+    }
+
+    /**
+     * Leaves the first poll to the caller, which calls {@link #watchNow} after the returned time.
+     *
+     * @return the interval of the polls in nanoseconds; 0 if polling is off, or has begun
+     * @hidden Internal; not part of the API.
+     */
+    public long deferFirstPoll() {
+        long wait = watch.get() == null ? 0 : pollNanos();
+        reportUnreadable();
+        if (wait > 0) {
+            firstPollDeferred = true;
+        }
+        return wait;
     }
 
     /**
@@ -157,21 +176,20 @@ public final class Configuration {
                 }
             }
         }
-        Scheduler scheduler = watch.getAndSet(null);
+        Scheduler scheduler = firstPollDeferred ? null : watch.getAndSet(null);
         if (scheduler != null) {
             schedulePoll(scheduler);
         }
-        return new Overrides(
-                settings,
-                target,
-                method,
-                bean,
-                policies.get(),
-                (setting, by) -> unmatched(
-                        bean.getClassLoader(),
-                        setting.key(),
-                        setting + ": has no effect on " + bean.getName() + "." + target.method() + ", because " + by
-                                + " is more specific; set " + by.key()));
+        return new Overrides(settings, target, method, bean, policies.get(), this);
+    }
+
+    /** Reports a setting that loses against a more specific one from a source of lower priority. */
+    void shadowed(Setting setting, Setting by, Class<?> bean, Target target) {
+        unmatched(
+                bean.getClassLoader(),
+                setting.key(),
+                setting + ": has no effect on " + bean.getName() + "." + target.method() + ", because " + by
+                        + " is more specific; set " + by.key());
     }
 
     /**
@@ -389,10 +407,10 @@ public final class Configuration {
     private long pollNanos() {
         Setting setting = sources.of(null).find(List.of(Key.POLL));
         try {
-            return Validity.pollNanos(setting);
+            return setting == null ? Validity.DEFAULT_POLL_NANOS : Validity.pollNanos(setting);
         } catch (SettingException refused) {
             unmatched(null, Key.POLL, String.valueOf(refused.getMessage()));
-            return Validity.pollNanos(null);
+            return Validity.DEFAULT_POLL_NANOS;
         }
     }
 
@@ -408,7 +426,8 @@ public final class Configuration {
             Set<String> changed = Sources.difference(before, sources.values(loaders));
             reportUnreadable();
             if (!changed.isEmpty()) {
-                reports.forget(changed);
+                // A problem that remains after its keys have changed is reported again.
+                reports.values().removeIf(each -> !Collections.disjoint(each, changed));
                 for (Class<?> each : List.copyOf(inspected)) {
                     inspect(each, sources.of(each.getClassLoader()));
                 }
@@ -478,7 +497,7 @@ public final class Configuration {
     }
 
     private void unmatched(@Nullable ClassLoader loader, String key, String reason) {
-        if (reports.isNew(reason, List.of(key))) {
+        if (reports.putIfAbsent(reason, Set.of(key)) == null) {
             events.accept(new ConfigurationEvent.Unmatched(loader, reason));
         }
     }
@@ -515,6 +534,7 @@ public final class Configuration {
 
     private boolean isNew(Site site, Overrides asked, String report) {
         Collection<String> keys = asked.used().stream().map(Setting::key).toList();
-        return reports.isNew(site + "@" + System.identityHashCode(site.owner()) + ": " + report, keys);
+        return reports.putIfAbsent(site + "@" + System.identityHashCode(site.owner()) + ": " + report, Set.copyOf(keys))
+                == null;
     }
 }

@@ -44,27 +44,27 @@ public final class Defaults {
             String configuration,
             Predicate<String> isSet,
             Function<String, @Nullable Setting> lookup) {
-        this(type, configuration, isSet, lookup, attribute -> null);
+        this(type, configuration, isSet, lookup, null);
     }
 
     /**
      * Finds the settings, and takes those that are missing from another library's.
      *
-     * @param imported finds the other library's setting for a key such as {@code Retry/delay}
+     * @param imported finds the other library's setting for a key such as {@code Retry/delay}; null without one
      */
     Defaults(
             Class<? extends Annotation> type,
             String configuration,
             Predicate<String> isSet,
             Function<String, @Nullable Setting> lookup,
-            Function<String, @Nullable Setting> imported) {
+            @Nullable Function<String, @Nullable Setting> imported) {
         this.type = type;
         this.lookup = lookup;
         for (Method each : type.getDeclaredMethods()) {
             String suffix = type.getSimpleName() + "/" + each.getName();
             Setting named = configuration.isEmpty() ? null : lookup.apply(CONFIGS + configuration + "/" + suffix);
             Setting own = named != null ? named : lookup.apply(PREFIX + suffix);
-            Setting found = own != null ? own : imported.apply(suffix);
+            Setting found = own != null || imported == null ? own : imported.apply(suffix);
             if (found != null && Amount.attributesIn(type, each.getName()).isEmpty() && !isSet.test(each.getName())) {
                 settings.put(each.getName(), found);
             }
@@ -86,14 +86,15 @@ public final class Defaults {
     public Map<String, Object> values(
             ToLongFunction<String> amounts, Function<String, ChronoUnit> units, Values.Classes classes) {
         Map<String, Object> values = new LinkedHashMap<>();
-        settings.forEach((name, setting) -> {
+        for (Map.Entry<String, Setting> each : settings.entrySet()) {
+            String name = each.getKey();
             InUnit unit = attribute(name).getAnnotation(InUnit.class);
             if (unit == null) {
-                values.put(name, Values.parse(setting, attribute(name), units, classes));
+                values.put(name, Values.parse(each.getValue(), attribute(name), units, classes));
             } else {
                 values.putAll(durations(unit.value(), units.apply(unit.value()), amounts));
             }
-        });
+        }
         return values;
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.time.Nanos;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
  * @hidden Internal; not part of the API.
  */
 public final class Durations {
-    private static final Pattern AMOUNT = Pattern.compile("([+-]?\\d+(?:\\.\\d+)?) ?([a-zµ]*)");
+    private static final String AMOUNT = "([+-]?\\d+(?:\\.\\d+)?) ?([a-zµ]*)";
 
     private static final Map<String, ChronoUnit> UNITS = Map.of(
             "ns", ChronoUnit.NANOS,
@@ -36,9 +37,25 @@ public final class Durations {
      * @throws IllegalArgumentException if the text is no duration, or not a whole number of units
      */
     public static long parse(String written, ChronoUnit unit, String unitKey) {
+        int digits = Texts.digits(written);
+        ChronoUnit own = digits == written.length() ? unit : UNITS.get(written.substring(digits));
+        if (digits > 0 && own != null) {
+            // The usual form needs neither a pattern nor a BigDecimal, which are slow in a new JVM.
+            long amount = Long.parseLong(written.substring(0, digits));
+            long nanos = Nanos.of(amount, own);
+            if (own == unit) {
+                return amount;
+            } else if (nanos < Long.MAX_VALUE && nanos % Nanos.of(1, unit) == 0) {
+                return nanos / Nanos.of(1, unit);
+            }
+        }
+        return parseAnyForm(written, unit, unitKey);
+    }
+
+    static long parseAnyForm(String written, ChronoUnit unit, String unitKey) {
         String text = Numerals.plain(written);
         Numerals.refuseThousands(text);
-        Matcher amount = AMOUNT.matcher(text);
+        Matcher amount = Pattern.compile(AMOUNT).matcher(text);
         BigDecimal units;
         if (!amount.matches()) {
             units = units(iso(text, unit), unit);

@@ -17,8 +17,15 @@ public record Inputs(Supplier<Properties> properties, Map<String, String> enviro
     /** Returns the sources of this process. */
     public static Inputs ofProgram() {
         return new Inputs(
-                System::getProperties,
+                new SystemProperties(),
                 System.getenv(),
                 Path.of(ClassPathFiles.NAME).toAbsolutePath());
+    }
+
+    private static final class SystemProperties implements Supplier<Properties> {
+        @Override
+        public Properties get() {
+            return System.getProperties();
+        }
     }
 }

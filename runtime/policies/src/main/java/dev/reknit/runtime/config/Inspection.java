@@ -2,6 +2,7 @@ package dev.reknit.runtime.config;
 
 import dev.reknit.Redundant;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** Validates the keys that name a class against its methods and policies. */
 final class Inspection {
     /** The class name of {@code Guard}. It is derived from this package, which may have been relocated. */
-    private static final String GUARD = Inspection.class.getPackageName().replaceFirst("[^.]*$", "Guard");
+    private static final String GUARD =
+            Inspection.class
+                            .getPackageName()
+                            .substring(0, Inspection.class.getPackageName().lastIndexOf('.') + 1) + "Guard";
 
     /** The policies of each guard that a class has created, by the guard's name. */
     static final ClassValue<Map<String, Set<String>>> GUARDS = new ClassValue<>() {
@@ -66,11 +70,12 @@ final class Inspection {
      * @throws IllegalArgumentException if there is no such method, or it lacks the policy
      */
     static void check(Key key, Class<?> type, Policies policies) {
-        if (key.mayNamePool()
-                && Stream.of(type.getDeclaredFields())
-                        .anyMatch(each ->
-                                each.getName().equals(key.method()) && each.isAnnotationPresent(Redundant.class))) {
-            return;
+        if (key.mayNamePool()) {
+            for (Field each : type.getDeclaredFields()) {
+                if (each.getName().equals(key.method()) && each.isAnnotationPresent(Redundant.class)) {
+                    return;
+                }
+            }
         }
         // The name of a guard may have parentheses, as those of Feign's methods do.
         Map<String, Set<String>> guards = GUARDS.get(type);
@@ -95,16 +100,20 @@ final class Inspection {
                     .filter(each -> each.getDeclaringClass() != type)
                     .forEach(methods::add);
         }
-        List<Method> named = methods.stream()
-                .filter(each -> key.method().isEmpty() || key.method().equals(each.getName()))
-                .toList();
+        List<Method> named = new ArrayList<>();
+        List<Method> meant = new ArrayList<>();
+        for (Method each : methods) {
+            if (key.method().isEmpty() || key.method().equals(each.getName())) {
+                named.add(each);
+                if (key.parameters().isEmpty() || key.parameters().equals(Target.parameters(each))) {
+                    meant.add(each);
+                }
+            }
+        }
         if (named.isEmpty()) {
             throw new IllegalArgumentException(
                     type.getName() + " has no method " + key.method() + meant(key, methods, policies));
         }
-        List<Method> meant = named.stream()
-                .filter(each -> key.parameters().isEmpty() || key.parameters().equals(Target.parameters(each)))
-                .toList();
         if (meant.isEmpty()) {
             throw new IllegalArgumentException(type.getName() + " has no method " + key.method() + key.parameters()
                     + "; it has: " + overloads(named));
@@ -137,12 +146,13 @@ final class Inspection {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             onClass |= each.getDeclaredAnnotation(annotation) != null;
         }
+        List<Method> bearers = new ArrayList<>();
         for (Method each : methods) {
             onClass |= policies.isOn(Policies.On.CLASS, each, annotation);
+            if (policies.isOn(Policies.On.METHOD, each, annotation)) {
+                bearers.add(each);
+            }
         }
-        List<Method> bearers = methods.stream()
-                .filter(each -> policies.isOn(Policies.On.METHOD, each, annotation))
-                .toList();
         boolean attributeOfClass = key.method().isEmpty() && !key.attribute().equals(Key.ENABLED);
         if (onClass || (!attributeOfClass && !bearers.isEmpty())) {
             return;

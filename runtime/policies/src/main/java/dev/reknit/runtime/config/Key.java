@@ -89,7 +89,7 @@ public record Key(String type, String method, String parameters, String policy, 
             throw new IllegalArgumentException(
                     "not a key" + meant(text, known) + "; allowed: " + String.join(", ", OWN) + ", " + DEFAULTS_SYNTAX);
         }
-        if (parts.length < 2 || parts.length > 4 || Stream.of(parts).anyMatch(String::isBlank)) {
+        if (parts.length < 2 || parts.length > 4 || hasBlank(parts)) {
             throw new IllegalArgumentException(
                     "not a key" + meant(text, OWN)
                             + "; allowed: Policy/attribute, com.acme.Foo/Policy/attribute, com.acme.Foo/method/Policy/attribute");
@@ -111,7 +111,7 @@ public record Key(String type, String method, String parameters, String policy, 
     private static Key ofDefaults(String[] parts, boolean named, Policies policies) {
         String attribute = parts[parts.length - 1];
         String before = parts[parts.length - 2];
-        if (Stream.of(parts).noneMatch(String::isBlank)) {
+        if (!hasBlank(parts)) {
             if (parts.length == (named ? 5 : 4)) {
                 return of("", "", checked(before, policies), checked(before, attribute, policies));
             }
@@ -120,6 +120,15 @@ public record Key(String type, String method, String parameters, String policy, 
             }
         }
         throw new IllegalArgumentException("not a key; allowed: " + DEFAULTS_SYNTAX);
+    }
+
+    private static boolean hasBlank(String[] parts) {
+        for (String each : parts) {
+            if (each.isBlank()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Key ofStore(String text) {

@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +41,14 @@ public final class Overrides {
     private final Method method;
     private final Class<?> bean;
     private final Policies policies;
-    private final BiConsumer<Setting, Setting> beaten;
+    private final @Nullable Configuration reporter;
     private final List<Setting> used = new ArrayList<>();
 
     /** Where attributes were set, by policy and attribute. */
     private final Map<String, Setting> origins = new HashMap<>();
 
-    private final List<Supplier<Optional<Overridden>>> overridden = new ArrayList<>();
+    private final List<Applied> applied = new ArrayList<>();
+    private boolean changesLists;
 
     /** The name of the method's configuration; empty for none. */
     private String configuration = "";
@@ -58,15 +61,14 @@ public final class Overrides {
     public record Overridden(Setting by, String attribute, String written) {}
 
     Overrides(Settings settings, Method method, Class<?> bean, Policies policies) {
-        this(settings, Target.of(method, bean), method, bean, policies, (setting, by) -> {});
+        this(settings, Target.of(method, bean), method, bean, policies, null);
     }
 
     /**
      * Creates an instance that reports shadowed settings.
      *
      * @param target the name by which keys address the method
-     * @param beaten receives a shadowed setting, and the more specific setting from a lower-priority source that
-     *     shadows it
+     * @param reporter reports the shadowed settings; null to ignore them
      */
     Overrides(
             Settings settings,
@@ -74,8 +76,8 @@ public final class Overrides {
             Method method,
             Class<?> bean,
             Policies policies,
-            BiConsumer<Setting, Setting> beaten) {
-        this.beaten = beaten;
+            @Nullable Configuration reporter) {
+        this.reporter = reporter;
         this.settings = settings;
         this.target = target;
         this.method = method;
@@ -144,25 +146,35 @@ public final class Overrides {
             return written;
         }
         String policy = written.annotationType().getSimpleName();
-        Compatibility library = compatibility();
-        String instance = library == Compatibility.NONE ? "" : instance(written);
+        Compatibility library = library();
+        String instance = library == null ? "" : instance(written);
         String selected = configuration.isEmpty() ? instance : configuration;
         Setting enabled = find(target.switches(policy, selected));
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
-        Map<String, Object> changes = changes(written, policy, name -> target.keys(policy, name, !onMethod));
-        changes.forEach((name, value) -> overridden.add(
-                () -> explicit.get().contains(name) ? overridden(written, name, value) : Optional.empty()));
-        return withDefaults(
-                changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes),
-                new Defaults(
-                        written.annotationType(),
-                        selected,
-                        name -> origins.containsKey(policy + '/' + name)
-                                || explicit.get().contains(name),
-                        key -> settings.find(List.of(key)),
-                        imported(library, policy, instance)));
+        Applied overriding = new Applied(written, explicit);
+        Map<String, Object> changes = overriding.override(!onMethod, false);
+        applied.add(overriding);
+        A overridden = changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
+        boolean mayHaveDefaults = settings.hasPrefix(Defaults.PREFIX) || !selected.isEmpty();
+        if (library == null && !(mayHaveDefaults && mayMention(policy))) {
+            return overridden;
+        }
+        Defaults defaults = new Defaults(
+                written.annotationType(),
+                selected,
+                overriding,
+                new Lookup(settings),
+                library == null ? null : imported(library, policy, instance));
+        return withDefaults(overridden, defaults);
+    }
+
+    private record Lookup(Settings settings) implements Function<String, @Nullable Setting> {
+        @Override
+        public @Nullable Setting apply(String key) {
+            return settings.find(List.of(key));
+        }
     }
 
     /**
@@ -172,6 +184,28 @@ public final class Overrides {
      */
     public Compatibility compatibility() {
         return Validity.compatibility(find(List.of(Compatibility.KEY)));
+    }
+
+    /** Like {@link #compatibility}, but returns null for Reknit's own defaults. */
+    private @Nullable Compatibility library() {
+        Compatibility library = settings.find(List.of(Compatibility.KEY)) == null ? null : compatibility();
+        return library == null || library == Compatibility.NONE ? null : library;
+    }
+
+    /** Returns whether the defaults of Resilience4j apply. */
+    public boolean followsResilience4j() {
+        Compatibility library = library();
+        return library != null && library == Compatibility.RESILIENCE4J;
+    }
+
+    /** Returns false only if no key names a policy, given by the simple name of its annotation. */
+    public boolean mayMention(String policy) {
+        return settings.mayMention(policy);
+    }
+
+    /** Returns whether a setting has replaced a list, such as that of the exceptions to retry. */
+    public boolean changesLists() {
+        return changesLists;
     }
 
     /** Returns the name that selects a policy's imported settings: its own, or else that of the configuration. */
@@ -187,9 +221,6 @@ public final class Overrides {
     }
 
     private Function<String, @Nullable Setting> imported(Compatibility library, String policy, String instance) {
-        if (library == Compatibility.NONE) {
-            return key -> null;
-        }
         // The settings of an instance include those that it inherits.
         boolean known =
                 !instance.isEmpty() && settings.hasPrefix(Compatibility.IMPORTED + instance + "/" + policy + "/");
@@ -219,7 +250,7 @@ public final class Overrides {
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
-        Map<String, Object> changes = changes(annotation, policy, name -> named(target.keys(policy, name, true)));
+        Map<String, Object> changes = new Applied(annotation, Set::of).override(true, true);
         return changes.isEmpty() ? annotation : SyntheticAnnotation.of(annotation, changes);
     }
 
@@ -233,7 +264,7 @@ public final class Overrides {
      * of its attributes.
      */
     public <A extends Annotation> @Nullable A unwritten(Class<A> type) {
-        if (settings.isEmpty()) {
+        if (!mayMention(type.getSimpleName())) {
             return null;
         }
         A defaults = SyntheticAnnotation.of(type, Map.of());
@@ -247,18 +278,35 @@ public final class Overrides {
             return annotation;
         }
         used.addAll(defaults.settings().values());
-        defaults.settings().forEach((name, setting) -> origins.put(type.getSimpleName() + '/' + name, setting));
-        Map<String, Object> values = defaults.values(
-                name -> (Long) read(annotation, name), name -> (ChronoUnit) read(annotation, name), this::load);
-        values.replaceAll((name, value) -> value instanceof List<?> elements
-                ? array(Policies.attribute(type, name).orElseThrow(), elements)
-                : value);
-        return SyntheticAnnotation.of(annotation, values);
+        for (Map.Entry<String, Setting> each : defaults.settings().entrySet()) {
+            origins.put(type.getSimpleName() + '/' + each.getKey(), each.getValue());
+        }
+        Attributes attributes = new Attributes(annotation);
+        return SyntheticAnnotation.of(
+                annotation, withArrays(type, defaults.values(attributes, attributes, attributes)));
+    }
+
+    private Map<String, Object> withArrays(Class<? extends Annotation> type, Map<String, Object> values) {
+        for (Map.Entry<String, Object> each : values.entrySet()) {
+            if (each.getValue() instanceof List<?> elements) {
+                changesLists = true;
+                each.setValue(array(Policies.attribute(type, each.getKey()).orElseThrow(), elements));
+            }
+        }
+        return values;
     }
 
     /** Returns the written values that {@link #apply} has replaced so far. */
     public List<Overridden> overridden() {
-        return overridden.stream().flatMap(each -> each.get().stream()).toList();
+        List<Overridden> all = new ArrayList<>();
+        for (Applied each : applied) {
+            each.changes.forEach((name, value) -> {
+                if (each.explicit.get().contains(name)) {
+                    overridden(each.written, name, value).ifPresent(all::add);
+                }
+            });
+        }
+        return List.copyOf(all);
     }
 
     private Optional<Overridden> overridden(Annotation written, String name, Object value) {
@@ -274,29 +322,90 @@ public final class Overrides {
                 Policies.attribute(annotation.annotationType(), name).orElseThrow(), annotation);
     }
 
-    private Map<String, Object> changes(Annotation written, String policy, Function<String, List<String>> keys) {
-        Map<String, Setting> settings = new LinkedHashMap<>();
-        for (Method each : written.annotationType().getDeclaredMethods()) {
-            Setting setting = find(keys.apply(each.getName()));
-            if (setting != null) {
-                settings.put(each.getName(), setting);
-            }
+    /** The overrides of one annotation. Tests whether an attribute is written or overridden. */
+    private final class Applied implements Predicate<String> {
+        private final Annotation written;
+        private final String policy;
+        private final Supplier<Set<String>> explicit;
+        private Map<String, Object> changes = Map.of();
+
+        Applied(Annotation written, Supplier<Set<String>> explicit) {
+            this.written = written;
+            this.policy = written.annotationType().getSimpleName();
+            this.explicit = explicit;
         }
-        Class<? extends Annotation> type = written.annotationType();
-        List<SettingException> refused = new ArrayList<>();
-        Map<String, Object> changes = Values.parseAll(
-                type,
-                settings,
-                name -> (Long) read(written, name),
-                name -> (ChronoUnit) read(written, name),
-                this::load,
-                (name, wrong) -> refused.add(wrong));
-        SettingException.throwAny(refused);
-        settings.forEach((name, setting) -> origins.put(policy + '/' + name, setting));
-        changes.replaceAll((name, value) -> value instanceof List<?> elements
-                ? array(Policies.attribute(type, name).orElseThrow(), elements)
-                : value);
-        return changes;
+
+        /**
+         * Finds and parses the settings, and returns the values to change.
+         *
+         * @param onClass whether the keys of the class apply
+         * @param onlyNamed whether the key for the whole application is ignored
+         */
+        Map<String, Object> override(boolean onClass, boolean onlyNamed) {
+            if (!mayMention(policy)) {
+                return changes;
+            }
+            Class<? extends Annotation> type = written.annotationType();
+            Map<String, Setting> found = new LinkedHashMap<>();
+            for (Method each : type.getDeclaredMethods()) {
+                List<String> keys = target.keys(policy, each.getName(), onClass);
+                Setting setting = find(onlyNamed ? named(keys) : keys);
+                if (setting != null) {
+                    found.put(each.getName(), setting);
+                }
+            }
+            if (!found.isEmpty()) {
+                Attributes attributes = new Attributes(written);
+                Map<String, Object> values =
+                        Values.parseAll(type, found, attributes, attributes, attributes, attributes);
+                SettingException.throwAny(attributes.refused);
+                for (Map.Entry<String, Setting> each : found.entrySet()) {
+                    origins.put(policy + '/' + each.getKey(), each.getValue());
+                }
+                changes = withArrays(type, values);
+            }
+            return changes;
+        }
+
+        @Override
+        public boolean test(String attribute) {
+            return origins.containsKey(policy + '/' + attribute)
+                    || explicit.get().contains(attribute);
+        }
+    }
+
+    /** Gives the parser the durations and units of an annotation, loads its classes, and collects its errors. */
+    private final class Attributes
+            implements ToLongFunction<String>,
+                    Function<String, ChronoUnit>,
+                    Values.Classes,
+                    BiConsumer<String, SettingException> {
+        private final Annotation annotation;
+        private final List<SettingException> refused = new ArrayList<>();
+
+        Attributes(Annotation annotation) {
+            this.annotation = annotation;
+        }
+
+        @Override
+        public long applyAsLong(String duration) {
+            return (Long) read(annotation, duration);
+        }
+
+        @Override
+        public ChronoUnit apply(String unit) {
+            return (ChronoUnit) read(annotation, unit);
+        }
+
+        @Override
+        public Object find(String name, Class<?> bound) {
+            return load(name, bound);
+        }
+
+        @Override
+        public void accept(String attribute, SettingException wrong) {
+            refused.add(wrong);
+        }
     }
 
     /** Returns the values of an effective annotation, each with its origin. */
@@ -416,8 +525,8 @@ public final class Overrides {
         if (found != null) {
             used.add(found);
             Setting inVain = settings.beaten(keys, found);
-            if (inVain != null) {
-                beaten.accept(inVain, found);
+            if (inVain != null && reporter != null) {
+                reporter.shadowed(inVain, found, bean, target);
             }
         }
         return found;

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 record Settings(List<Source> sources) {
     /** Creates an instance from the given sources, leaving out those without settings. */
     static Settings of(List<Source> sources) {
-        // A plain loop, because this runs in the first call of a new JVM.
         List<Source> some = new ArrayList<>();
         for (Source each : sources) {
             if (!each.isEmpty()) {
@@ -64,7 +63,22 @@ record Settings(List<Source> sources) {
 
     /** Returns whether any key begins with a prefix. */
     boolean hasPrefix(String prefix) {
-        return sources.stream().anyMatch(each -> each.hasPrefix(prefix));
+        for (Source each : sources) {
+            if (each.hasPrefix(prefix)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** As {@link Source#mayMention}. */
+    boolean mayMention(String word) {
+        for (Source each : sources) {
+            if (each.mayMention(word)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -76,7 +90,10 @@ record Settings(List<Source> sources) {
     @Nullable
     Setting beaten(List<String> keys, Setting winner) {
         for (Source source : sources) {
-            if (winner.equals(source.find(winner.key()))) {
+            Setting own = source.find(winner.key());
+            if (own != null
+                    && own.origin().equals(winner.origin())
+                    && own.value().equals(winner.value())) {
                 return null;
             }
             for (String key : keys) {
@@ -93,7 +110,9 @@ record Settings(List<Source> sources) {
     List<Setting> all() {
         List<Setting> all = new ArrayList<>();
         for (Source source : sources) {
-            source.settings().forEach(all::add);
+            for (Setting each : source.settings()) {
+                all.add(each);
+            }
         }
         return all;
     }

@@ -26,6 +26,11 @@ interface Source {
     /** Returns whether any key begins with a prefix. */
     boolean hasPrefix(String prefix);
 
+    /** Returns false only if no key contains a word, such as the name of a policy. */
+    default boolean mayMention(String word) {
+        return true;
+    }
+
     /** Returns a source with the given settings. If several settings have the same key, the last one wins. */
     static Source of(List<Setting> settings) {
         Map<String, Setting> byKey = new LinkedHashMap<>();
@@ -49,14 +54,14 @@ interface Source {
     }
 
     /** Returns a source with the environment variables that could represent keys. */
-    static Variables of(Map<String, String> environment, Policies policies) {
+    static Source of(Map<String, String> environment, Policies policies) {
         Map<String, String> found = new LinkedHashMap<>();
-        for (Map.Entry<String, String> each : environment.entrySet()) {
-            if (SourceProbe.mayBeVariable(each.getKey(), policies.names())) {
-                found.put(each.getKey(), each.getValue());
+        for (String each : environment.keySet()) {
+            if (SourceProbe.mayBeVariable(each, policies.candidates())) {
+                found.put(each, environment.get(each));
             }
         }
-        return new Variables(found);
+        return found.isEmpty() ? of(List.of()) : new Variables(found);
     }
 
     /** Settings by their keys. */
@@ -78,7 +83,22 @@ interface Source {
 
         @Override
         public boolean hasPrefix(String prefix) {
-            return byKey.keySet().stream().anyMatch(each -> each.startsWith(prefix));
+            for (String each : byKey.keySet()) {
+                if (each.startsWith(prefix)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public boolean mayMention(String word) {
+            for (String each : byKey.keySet()) {
+                if (each.contains(word)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -99,10 +119,10 @@ interface Source {
             List<String> found = new ArrayList<>();
             for (String name : byName.keySet()) {
                 String upper = SourceProbe.variableName(name).toUpperCase(Locale.ROOT);
-                for (String policy : policies.names()) {
+                for (String policy : policies.candidates()) {
                     String before = policy.toUpperCase(Locale.ROOT) + "_";
                     int at = ("_" + upper).lastIndexOf("_" + before);
-                    if (at >= 0) {
+                    if (at >= 0 && policies.has(policy)) {
                         String last = upper.substring(at + before.length());
                         misspelt(last, attributes(policies, policy))
                                 .ifPresent(meant -> found.add("environment variable " + name + ": there is no " + last
@@ -157,9 +177,23 @@ interface Source {
         @Override
         public boolean hasPrefix(String prefix) {
             String wanted = SourceProbe.variableName(prefix);
-            return byName.keySet().stream()
-                    .anyMatch(
-                            each -> SourceProbe.variableName(each).regionMatches(true, 0, wanted, 0, wanted.length()));
+            for (String each : byName.keySet()) {
+                if (SourceProbe.variableName(each).regionMatches(true, 0, wanted, 0, wanted.length())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public boolean mayMention(String word) {
+            String wanted = word.toUpperCase(Locale.ROOT);
+            for (String each : byName.keySet()) {
+                if (each.toUpperCase(Locale.ROOT).contains(wanted)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.runtime.event.ConfigurationEvent;
+import dev.reknit.runtime.event.Event;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,9 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ final class Sources {
     private final Supplier<Policies> policies;
     private final ClassPathFiles classPath;
     private final WorkingFile file;
-    private final Consumer<? super ConfigurationEvent> events;
+    private final Queue<Event> events;
     private final Map<String, Setting> ofProgram = new LinkedHashMap<>();
 
     private volatile boolean fixed;
@@ -36,7 +37,7 @@ final class Sources {
      *
      * @param events receives the problems with files
      */
-    Sources(Inputs inputs, Supplier<Policies> policies, Consumer<? super ConfigurationEvent> events) {
+    Sources(Inputs inputs, Supplier<Policies> policies, Queue<Event> events) {
         this.inputs = inputs;
         this.policies = policies;
         this.events = events;
@@ -58,9 +59,11 @@ final class Sources {
     synchronized @Nullable UnreadFile unread(@Nullable ClassLoader loader) {
         common();
         UnreadFile working = file.unread();
-        return working != null
-                ? working
-                : classPath.unread(loader).stream().findFirst().orElse(null);
+        if (working != null) {
+            return working;
+        }
+        List<UnreadFile> others = classPath.unread(loader);
+        return others.isEmpty() ? null : others.get(0);
     }
 
     private Settings common() {
@@ -73,8 +76,11 @@ final class Sources {
         if (known == null) {
             file.read();
             known = assemble();
-            for (String each : Source.of(inputs.environment(), policies.get()).misspelt(policies.get())) {
-                events.accept(new ConfigurationEvent.Unmatched(null, each));
+            Source variables = Source.of(inputs.environment(), policies.get());
+            if (!variables.isEmpty() && variables instanceof Source.Variables named) {
+                for (String each : named.misspelt(policies.get())) {
+                    events.add(new ConfigurationEvent.Unmatched(null, each));
+                }
             }
         }
         return known;
@@ -94,7 +100,9 @@ final class Sources {
     /** Treats all sources as already read and empty. Class paths are treated this way only for the given loaders. */
     synchronized void assumeEmpty(Collection<ClassLoader> loaders) {
         common = Settings.of(List.of());
-        loaders.forEach(classPath::assumeNone);
+        for (ClassLoader each : loaders) {
+            classPath.assumeNone(each);
+        }
     }
 
     /** Replaces all sources with one setting. */

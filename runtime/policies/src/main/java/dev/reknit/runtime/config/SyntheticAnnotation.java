@@ -7,9 +7,11 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -23,25 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class SyntheticAnnotation implements InvocationHandler {
-    /** The attributes of each annotation, with their defaults; null for one that has none. */
-    private static final ClassValue<Map<String, Attribute>> ATTRIBUTES = new ClassValue<>() {
-        @Override
-        protected Map<String, Attribute> computeValue(Class<?> type) {
-            Map<String, Attribute> attributes = new LinkedHashMap<>();
-            for (Method each : type.getDeclaredMethods()) {
-                if (each.getParameterCount() == 0 && each.trySetAccessible()) {
-                    attributes.put(each.getName(), new Attribute(each, each.getDefaultValue()));
-                }
-            }
-            return attributes;
-        }
-    };
-
     private final Class<? extends Annotation> type;
     private final Map<String, Object> values;
     private final Set<String> given;
-
-    private record Attribute(Method method, @Nullable Object byDefault) {}
 
     private SyntheticAnnotation(Class<? extends Annotation> type, Map<String, Object> values, Set<String> given) {
         this.type = type;
@@ -58,14 +44,15 @@ public final class SyntheticAnnotation implements InvocationHandler {
      */
     public static <A extends Annotation> A of(Class<A> type, Map<String, ?> values) {
         Map<String, Object> all = new LinkedHashMap<>();
-        ATTRIBUTES.get(type).forEach((name, attribute) -> {
-            Object value = values.containsKey(name) ? values.get(name) : attribute.byDefault();
+        for (Method attribute : attributes(type)) {
+            String name = attribute.getName();
+            Object value = values.containsKey(name) ? values.get(name) : attribute.getDefaultValue();
             if (value == null) {
                 throw new IllegalArgumentException(
                         "@" + type.getSimpleName() + "." + name + " has no default; give a value");
             }
             all.put(name, value);
-        });
+        }
         return make(type, all, values);
     }
 
@@ -74,28 +61,30 @@ public final class SyntheticAnnotation implements InvocationHandler {
     public static <A extends Annotation> A of(A written, Map<String, ?> changes) {
         Class<A> type = (Class<A>) written.annotationType();
         Map<String, Object> all = new LinkedHashMap<>();
-        ATTRIBUTES.get(type).forEach((name, attribute) -> {
-            Object change = changes.get(name);
-            all.put(name, change != null ? change : read(attribute.method(), written));
-        });
+        for (Method each : attributes(type)) {
+            Object change = changes.get(each.getName());
+            all.put(each.getName(), change != null ? change : read(each, written));
+        }
         return make(type, all, changes);
     }
 
     private static <A extends Annotation> A make(Class<A> type, Map<String, Object> all, Map<String, ?> given) {
-        given.forEach((name, value) -> {
-            Attribute attribute = ATTRIBUTES.get(type).get(name);
+        for (Map.Entry<String, ?> each : given.entrySet()) {
+            String name = each.getKey();
+            Object value = each.getValue();
+            Method attribute =
+                    all.containsKey(name) ? Policies.attribute(type, name).orElse(null) : null;
             if (attribute == null) {
                 throw new IllegalArgumentException("@" + type.getSimpleName() + " has no attribute " + name);
             }
-            Class<?> declared = MethodType.methodType(attribute.method().getReturnType())
-                    .wrap()
-                    .returnType();
+            Class<?> declared =
+                    MethodType.methodType(attribute.getReturnType()).wrap().returnType();
             if (!declared.isInstance(value)) {
                 throw new IllegalArgumentException("@" + type.getSimpleName() + "." + name + " = " + value + " is a "
                         + value.getClass().getTypeName() + "; allowed: a " + declared.getTypeName());
             }
             all.put(name, copy(value));
-        });
+        }
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
@@ -113,12 +102,22 @@ public final class SyntheticAnnotation implements InvocationHandler {
                 && Proxy.getInvocationHandler(annotation) instanceof SyntheticAnnotation synthetic) {
             names.addAll(synthetic.given);
         }
-        ATTRIBUTES.get(annotation.annotationType()).forEach((name, attribute) -> {
-            if (!Objects.deepEquals(read(attribute.method(), annotation), attribute.byDefault())) {
-                names.add(name);
+        for (Method each : attributes(annotation.annotationType())) {
+            if (!Objects.deepEquals(read(each, annotation), each.getDefaultValue())) {
+                names.add(each.getName());
             }
-        });
+        }
         return names;
+    }
+
+    private static List<Method> attributes(Class<?> type) {
+        List<Method> attributes = new ArrayList<>();
+        for (Method each : type.getDeclaredMethods()) {
+            if (each.getParameterCount() == 0 && each.trySetAccessible()) {
+                attributes.add(each);
+            }
+        }
+        return attributes;
     }
 
     @Override
@@ -139,9 +138,9 @@ public final class SyntheticAnnotation implements InvocationHandler {
     }
 
     private boolean equalTo(Annotation other) {
-        for (Map.Entry<String, Attribute> each : ATTRIBUTES.get(type).entrySet()) {
-            Object its = read(each.getValue().method(), other);
-            if (!Arrays.deepEquals(new Object[] {values.get(each.getKey())}, new Object[] {its})) {
+        for (Method each : attributes(type)) {
+            Object its = read(each, other);
+            if (!Arrays.deepEquals(new Object[] {values.get(each.getName())}, new Object[] {its})) {
                 return false;
             }
         }

@@ -81,7 +81,11 @@ public record Target(List<String> types, String method, String parameters) {
         if (Policies.isQualifier(policy)) {
             // Qualifiers ignore general switches: a policy that is enabled as an exception to such a switch still needs
             // its qualifiers.
-            keys.removeIf(each -> !each.endsWith(own));
+            for (int i = keys.size() - 1; i >= 0; i--) {
+                if (!keys.get(i).endsWith(own)) {
+                    keys.remove(i);
+                }
+            }
         }
         return keys;
     }

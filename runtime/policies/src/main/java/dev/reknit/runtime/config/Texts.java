@@ -90,6 +90,15 @@ public final class Texts {
         return inner.length() == text.length() ? text : trimmed(inner.strip());
     }
 
+    /** Returns the number of ASCII digits with which a text begins, up to the nine that always fit into an int. */
+    static int digits(String text) {
+        int count = 0;
+        while (count < Math.min(text.length(), 9) && text.charAt(count) >= '0' && text.charAt(count) <= '9') {
+            count++;
+        }
+        return count;
+    }
+
     private static boolean isInvisible(char letter) {
         return letter > ' ' && (Character.isSpaceChar(letter) || letter == MARK || letter == '\u200B');
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Validity {
-    private static final long DEFAULT_POLL_NANOS = 2_000_000_000;
+    static final long DEFAULT_POLL_NANOS = 2_000_000_000;
 
     private Validity() {}
 
@@ -60,10 +60,7 @@ public final class Validity {
     }
 
     /** Returns the polling interval of the file; 0 for never. */
-    static long pollNanos(@Nullable Setting setting) {
-        if (setting == null) {
-            return DEFAULT_POLL_NANOS;
-        }
+    static long pollNanos(Setting setting) {
         try {
             String text = setting.value().strip();
             return text.equals("0") ? 0 : Math.max(0, Durations.parse(text, ChronoUnit.NANOS, Key.POLL));

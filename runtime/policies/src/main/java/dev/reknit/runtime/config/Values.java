@@ -20,8 +20,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Parses the text of a setting according to the attribute's type. See {@link Durations} for durations.
@@ -104,27 +102,33 @@ public final class Values {
             BiConsumer<String, SettingException> refused) {
         Map<String, Object> values = new LinkedHashMap<>();
         Map<String, Map<String, Amount>> byUnit = new LinkedHashMap<>();
-        Function<String, ChronoUnit> inForce = name -> {
-            Setting configured = settings.get(name);
-            return configured == null ? units.apply(name) : choice(configured, ChronoUnit.class);
-        };
-        settings.forEach((name, setting) -> {
+        for (Map.Entry<String, Setting> each : settings.entrySet()) {
+            String name = each.getKey();
             Method attribute = Policies.attribute(type, name).orElseThrow();
             InUnit unit = attribute.getAnnotation(InUnit.class);
             try {
                 if (unit == null) {
-                    values.put(name, parse(setting, attribute, inForce, classes));
+                    values.put(name, parse(each.getValue(), attribute, units, classes));
                 } else {
-                    Amount amount = Amount.parse(setting, inForce.apply(unit.value()), unit.value());
-                    byUnit.computeIfAbsent(unit.value(), any -> new LinkedHashMap<>())
-                            .put(name, amount);
+                    Amount amount = Amount.parse(each.getValue(), unit(unit.value(), settings, units), unit.value());
+                    Map<String, Amount> ofUnit = byUnit.getOrDefault(unit.value(), new LinkedHashMap<>());
+                    ofUnit.put(name, amount);
+                    byUnit.put(unit.value(), ofUnit);
                 }
             } catch (SettingException wrong) {
                 refused.accept(name, wrong);
             }
-        });
-        byUnit.forEach((unit, set) -> values.putAll(Amount.inOneUnit(type, unit, inForce.apply(unit), set, amounts)));
+        }
+        for (Map.Entry<String, Map<String, Amount>> each : byUnit.entrySet()) {
+            String unit = each.getKey();
+            values.putAll(Amount.inOneUnit(type, unit, unit(unit, settings, units), each.getValue(), amounts));
+        }
         return values;
+    }
+
+    private static ChronoUnit unit(String name, Map<String, Setting> settings, Function<String, ChronoUnit> written) {
+        Setting configured = settings.get(name);
+        return configured == null ? written.apply(name) : choice(configured, ChronoUnit.class);
     }
 
     /**
@@ -205,6 +209,11 @@ public final class Values {
         if (type.isEnum()) {
             return constant(text.strip(), type);
         }
+        String plain = text.strip();
+        if (type != double.class && !plain.isEmpty() && Texts.digits(plain) == plain.length()) {
+            int number = Integer.parseInt(plain);
+            return type == int.class ? (Object) number : (Object) (long) number;
+        }
         return number(Numerals.plain(text), type);
     }
 
@@ -219,20 +228,25 @@ public final class Values {
 
     /** Splits a text at commas; an empty text has no elements. */
     static List<String> split(String text) {
-        return text.isBlank()
-                ? List.of()
-                : Stream.of(text.split(",", -1)).map(String::strip).toList();
+        List<String> elements = new ArrayList<>();
+        if (!text.isBlank()) {
+            for (String each : text.split(",", -1)) {
+                elements.add(each.strip());
+            }
+        }
+        return elements;
     }
 
     private static Object constant(String text, Class<?> type) {
-        return Stream.of(type.getEnumConstants())
-                .map(Enum.class::cast)
-                .filter(each -> each.name().equalsIgnoreCase(text))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("allowed: "
-                        + Stream.of(type.getEnumConstants())
-                                .map(each -> ((Enum<?>) each).name())
-                                .collect(Collectors.joining(", "))));
+        List<String> names = new ArrayList<>();
+        for (Object each : type.getEnumConstants()) {
+            String name = ((Enum<?>) each).name();
+            if (name.equalsIgnoreCase(text)) {
+                return each;
+            }
+            names.add(name);
+        }
+        throw new IllegalArgumentException("allowed: " + String.join(", ", names));
     }
 
     private static Object number(String text, Class<?> type) {

@@ -1,7 +1,11 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.runtime.event.ConfigurationEvent;
+import dev.reknit.runtime.event.Event;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -9,7 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkingFile {
     private final Path path;
-    private final Consumer<? super ConfigurationEvent> events;
+    private final Queue<Event> events;
     private Stamp read = Stamp.ABSENT;
     private Stamp seen = Stamp.ABSENT;
     private Source settings = Source.of(List.of());
@@ -50,7 +54,7 @@ final class WorkingFile {
      * @param events receives an event if the file is unreadable, so that its previous settings remain, or if its
      *     encoding was guessed
      */
-    WorkingFile(Path path, Consumer<? super ConfigurationEvent> events) {
+    WorkingFile(Path path, Queue<Event> events) {
         this.path = path;
         this.events = events;
     }
@@ -75,14 +79,28 @@ final class WorkingFile {
         return rests && !now.equals(read);
     }
 
+    /** Reads the file by a stream if possible, since a first file channel costs a new JVM 30 classes. */
+    private byte[] content() throws IOException {
+        if (Files.notExists(path)) {
+            throw new NoSuchFileException(path.toString());
+        }
+        try (InputStream in = new FileInputStream(path.toFile())) {
+            return in.readAllBytes();
+        } catch (FileNotFoundException | UnsupportedOperationException withoutAReason) {
+            return Files.readAllBytes(path);
+        }
+    }
+
     void read() {
         Stamp before = Stamp.of(path);
         try {
-            PropertiesFile file = PropertiesFile.read(path.toString(), Files.readAllBytes(path));
+            PropertiesFile file = PropertiesFile.read(path.toString(), content());
             settings = Source.of(file.settings());
             wasParsed = true;
             unread = null;
-            ConfigurationEvent.Doubtful.tell(path.toString(), file.doubt(), events);
+            if (!file.doubt().isEmpty()) {
+                ConfigurationEvent.Doubtful.tell(path.toString(), file.doubt(), events::add);
+            }
         } catch (NoSuchFileException absent) {
             settings = Source.of(List.of());
             wasParsed = false;
@@ -92,7 +110,7 @@ final class WorkingFile {
             // even if there is no file.
             boolean exists = !(failure instanceof SecurityException) && Files.exists(path, LinkOption.NOFOLLOW_LINKS);
             unread = exists && !wasParsed ? UnreadFile.of(path.toString(), failure) : null;
-            events.accept(new ConfigurationEvent.Unreadable(path.toString(), String.valueOf(failure.getMessage())));
+            events.add(new ConfigurationEvent.Unreadable(path.toString(), String.valueOf(failure.getMessage())));
         }
         // Keep the attributes from before the read, so that a write during the read makes a later poll read the file
         // again.
