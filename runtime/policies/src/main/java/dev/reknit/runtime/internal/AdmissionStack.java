@@ -1,5 +1,6 @@
 package dev.reknit.runtime.internal;
 
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,8 +14,11 @@ import org.jspecify.annotations.Nullable;
  * allocates nothing. A frame gets an {@link AdmittedAttempt} only when it must be visible to other threads or after the
  * method has returned. Both thread locals hold arrays of the JDK's types, so that idle threads do not retain the class
  * loader of the runtime.
+ *
+ * <p>Each call looks its stack up twice, so a small table by thread id caches the thread local. An instance is an entry
+ * of that table. A thread takes its slot when it creates its stack, unless another living thread has the slot.
  */
-public final class AdmissionStack {
+public final class AdmissionStack extends WeakReference<Thread> {
     /** The index of the word that holds the index of the top frame. */
     private static final int TOP = 0;
 
@@ -37,7 +41,18 @@ public final class AdmissionStack {
 
     private static final AtomicLong IDS = new AtomicLong();
 
-    private AdmissionStack() {}
+    private static final int SLOTS = 1 << 10;
+
+    /** Needs no lock: a thread uses only its own entry, and the thread local if it has lost a race for the slot. */
+    private static final @Nullable AdmissionStack[] BY_THREAD = new AdmissionStack[SLOTS];
+
+    /** Used only by the thread of this entry. */
+    private long[] frames;
+
+    private AdmissionStack(Thread thread, long[] frames) {
+        super(thread);
+        this.frames = frames;
+    }
 
     /** Returns the id for a new breaker or bulkhead. */
     public static long newId(boolean ofBulkhead) {
@@ -46,12 +61,30 @@ public final class AdmissionStack {
 
     /** Returns the stack of this thread, for {@link #contains} and {@link #push}. */
     public static long[] ofThread() {
-        long[] stack = FRAMES.get();
+        long[] stack = existing();
         return stack != null ? stack : replace(new long[] {FLOOR, FLOOR, 0, 0, 0, 0, 0, 0});
+    }
+
+    private static long @Nullable [] existing() {
+        Thread thread = Thread.currentThread();
+        AdmissionStack entry = BY_THREAD[slot(thread)];
+        return entry != null && entry.refersTo(thread) ? entry.frames : FRAMES.get();
+    }
+
+    private static int slot(Thread thread) {
+        return (int) thread.getId() & SLOTS - 1;
     }
 
     private static long[] replace(long[] stack) {
         FRAMES.set(stack);
+        Thread thread = Thread.currentThread();
+        AdmissionStack entry = BY_THREAD[slot(thread)];
+        Thread owner = entry == null ? null : entry.get();
+        if (entry != null && owner == thread) {
+            entry.frames = stack;
+        } else if (owner == null || !owner.isAlive()) {
+            BY_THREAD[slot(thread)] = new AdmissionStack(thread, stack);
+        }
         return stack;
     }
 
@@ -149,7 +182,7 @@ public final class AdmissionStack {
 
     /** Returns the attempts that this thread is in, for use by other threads. */
     public static AdmittedAttempt[] capture() {
-        long[] stack = IDS.get() == 0 ? null : FRAMES.get();
+        long[] stack = IDS.get() == 0 ? null : existing();
         AdmittedAttempt[] open = AdmittedAttempt.NONE;
         if (stack == null) {
             return open;
