@@ -320,7 +320,8 @@ public final class Environment {
      */
     public <T> T part(Class<T> type, Function<Environment, T> make) {
         Environment home = ownerOfParts();
-        return type.cast(home.parts.computeIfAbsent(type, each -> make.apply(home)));
+        Object known = home.parts.get(type);
+        return type.cast(known != null ? known : home.parts.computeIfAbsent(type, each -> make.apply(home)));
     }
 
     /**

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads that were acknowledged together return with their next records one after another. If the writer started
  * with the first of them, all others would wait for two fsyncs. It therefore waits for as many threads as it expects,
  * for at most a fraction of an fsync. A single thread is never delayed.
+ *
+ * <p>Waking the writer takes a noticeable part of a fast fsync. While records follow their acknowledgements within one
+ * fsync, the writer therefore polls for that long instead of parking.
  */
 final class GroupCommitQueue {
     private static final long NEVER = Long.MAX_VALUE;
@@ -84,6 +87,12 @@ final class GroupCommitQueue {
     /** The maximum wait for the expected threads, which is short compared with an fsync. */
     @GuardedBy("lock")
     private long maxWaitNanos;
+
+    /** The longest time for which the writer polls: that of the last fsync, within a limit. Used only by the writer. */
+    private long maxPollNanos;
+
+    /** How long the writer has waited for the last batch. Used only by the writer. */
+    private long idleNanos = NEVER;
 
     @GuardedBy("lock")
     private boolean closed;
@@ -233,14 +242,14 @@ final class GroupCommitQueue {
      */
     @Nullable
     Batch take() {
-        for (int i = 0; i < SPINS && !urgent; i++) {
-            Thread.onSpinWait();
-        }
+        long began = System.nanoTime();
+        poll(began);
         lock.lock();
         try {
             while (!isDue() && !closed) {
                 park();
             }
+            idleNanos = System.nanoTime() - began;
             if (filling.next() == untaken) {
                 return null;
             }
@@ -258,6 +267,15 @@ final class GroupCommitQueue {
             return taken;
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void poll(long began) {
+        for (int i = 0; i < SPINS && !urgent; i++) {
+            Thread.onSpinWait();
+        }
+        while (SPINS > 0 && !urgent && idleNanos < maxPollNanos && System.nanoTime() - began < maxPollNanos) {
+            Thread.onSpinWait();
         }
     }
 
@@ -286,6 +304,7 @@ final class GroupCommitQueue {
      * @param nanos the duration of the fsync
      */
     void written(long nanos) {
+        maxPollNanos = Math.min(nanos, MAX_PATIENCE_NANOS);
         lock.lock();
         try {
             maxWaitNanos = Math.min(nanos / 2, MAX_PATIENCE_NANOS);

@@ -201,7 +201,12 @@ public final class StoreContext {
 
     /** As {@link StoreExtension#boundsJournal}. */
     public boolean isJournalBounded() {
-        return extensions.stream().anyMatch(StoreExtension::boundsJournal);
+        for (StoreExtension each : extensions) {
+            if (each.boundsJournal()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

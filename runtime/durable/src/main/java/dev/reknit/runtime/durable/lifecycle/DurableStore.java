@@ -381,7 +381,10 @@ public final class DurableStore {
     }
 
     private List<Identity> pendingRemovals() {
-        return index.pendingRemovals().stream().map(Identity::of).toList();
+        var pending = index.pendingRemovals();
+        return pending.isEmpty()
+                ? List.of()
+                : pending.stream().map(Identity::of).toList();
     }
 
     /** Deletes obsolete files, and completes the erasures that were interrupted. */

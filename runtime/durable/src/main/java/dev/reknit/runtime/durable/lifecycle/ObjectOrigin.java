@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
@@ -13,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records what constructed a durable object. An object that a container or a recovery constructed is provisional:
@@ -31,9 +33,9 @@ public final class ObjectOrigin {
      */
     private volatile boolean tookOver;
 
-    /** The objects that referred to this object when they were recovered. */
-    private final Set<DurableObject> referring =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>(1)));
+    /** The objects that referred to this object when they were recovered; null if there are none. */
+    @GuardedBy("this")
+    private @Nullable Set<DurableObject> referring;
 
     ObjectOrigin(DurableObject durable, boolean byContainer) {
         this.durable = durable;
@@ -62,7 +64,7 @@ public final class ObjectOrigin {
                 && !earlier.durable.checkpointer().isUsed()) {
             durable.context().provisional();
         }
-        referring.addAll(List.copyOf(earlier.referring));
+        earlier.referring().forEach(this::addReferring);
     }
 
     private void factoryReturned() {
@@ -87,7 +89,7 @@ public final class ObjectOrigin {
             if (durable.checkpointer().isUsed() || tookOver) {
                 return false;
             }
-            to.origin().referring.addAll(List.copyOf(referring));
+            referring().forEach(to.origin()::addReferring);
             durable.end((byContainer ? "a container generated its class" : "it was constructed to resolve a reference")
                     + ", and another object that was constructed since is " + durable + " now. Use that object");
             return true;
@@ -101,7 +103,7 @@ public final class ObjectOrigin {
      * object to this object, and joins the thread's transaction, if any.
      */
     public void constructedByApplication(Object self) {
-        List.copyOf(referring).forEach(ObjectOrigin::renew);
+        referring().forEach(ObjectOrigin::renew);
         UndoLog log = UndoLog.current();
         HeldLocks unit = log == null ? null : log.unit();
         if (log != null && unit != null) {
@@ -122,8 +124,19 @@ public final class ObjectOrigin {
 
     public void referredToBy(DurableObject other) {
         if (other != durable && isProvisional()) {
-            referring.add(other);
+            addReferring(other);
         }
+    }
+
+    private synchronized void addReferring(DurableObject other) {
+        if (referring == null) {
+            referring = Collections.newSetFromMap(new WeakHashMap<>(1));
+        }
+        referring.add(other);
+    }
+
+    private synchronized List<DurableObject> referring() {
+        return referring == null ? List.of() : List.copyOf(referring);
     }
 
     /** Returns whether a unit has constructed the object, and none of the object's state is saved yet. */
