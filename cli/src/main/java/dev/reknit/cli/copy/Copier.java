@@ -4,9 +4,11 @@ import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.inspect.Findings;
 import dev.reknit.cli.inspect.Holdings;
 import dev.reknit.cli.inspect.StoredObject;
+import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.KeyProvider;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -76,10 +79,34 @@ public record Copier(
             if (!shared && !target.isShared()) {
                 return copyFiles(files);
             }
+            if (from == null) {
+                return convertThroughDisk(files);
+            }
         }
         try (Folder files = source.pin()) {
             return convert(new StoreContents.Unshared(source, files, keys), true);
         }
+    }
+
+    /** Converts a temporary copy of an unshared database store, whose files may change while they are read. */
+    private Result convertThroughDisk(Folder from) throws IOException {
+        List<Result> result = new ArrayList<>(1);
+        Scratch.with(path -> {
+            try (Folder files = DiskFolder.open(path)) {
+                StoreCopy.make(from, files);
+                if (from.list().contains(StoreLayout.WORKFLOWS)) {
+                    files.create(StoreLayout.WORKFLOWS).close();
+                }
+                Folder named = new ForwardingFolder(files) {
+                    @Override
+                    public String toString() {
+                        return from.toString();
+                    }
+                };
+                result.add(convert(new StoreContents.Unshared(source, named, keys), true));
+            }
+        });
+        return result.get(0);
     }
 
     private void checkUnused() throws IOException {

@@ -87,6 +87,8 @@ final class RowTransaction implements VersionedStore.Transaction {
 
         boolean isDropped;
 
+        boolean isRemoved;
+
         Entry(ObjectImage image, boolean isUnlisted, @Nullable ObjectName inserted) {
             this.inserted = inserted;
             this.image = image;
@@ -295,6 +297,11 @@ final class RowTransaction implements VersionedStore.Transaction {
         entries.removeIf(each -> each.isDropped);
         reserved.clear();
         ((ObjectImage) image).unlocked();
+    }
+
+    @Override
+    public void remove(Image image) {
+        entries.forEach(each -> each.isRemoved |= each.image == image);
     }
 
     /** Reads committed rows, on the store's own connection of this transaction if there is one. */
@@ -626,6 +633,13 @@ final class RowTransaction implements VersionedStore.Transaction {
                 commit.writes().get(i).addTo(batch, commit.from().id(), commit.numberOf(i));
             }
             addOutboxes(batch, each);
+            if (each.isRemoved) {
+                long id = commit.from().id();
+                batch.add("delete from reknit_object where id = ?", id);
+                batch.add("delete from reknit_piece where folder = ?", id);
+                batch.add("delete from reknit_file where folder = ?", id);
+                batch.add("delete from reknit_lease where id = ?", id);
+            }
         }
         return batch;
     }

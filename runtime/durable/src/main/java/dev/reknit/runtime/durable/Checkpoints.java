@@ -134,7 +134,7 @@ public final class Checkpoints {
      *
      * @return whether the object existed
      * @throws IllegalStateException if called within a checkpointed call that is not atomic, or within an atomic call
-     *     if the store is shared or replicated
+     *     if the store is replicated
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be written
      */
     public static boolean remove(Class<?> type, Object key) {

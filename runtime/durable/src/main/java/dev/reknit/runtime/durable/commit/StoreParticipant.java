@@ -174,8 +174,9 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         });
     }
 
+    /** Returns whether the journal has to record a removal. A shared store deletes the object's rows instead. */
     private boolean removesAny() {
-        for (int i = 0; i < objects.size(); i++) {
+        for (int i = 0; i < objects.size() && !store.isOfOneObject(); i++) {
             if (objects.get(i).calls().object().isRemovedInUnit()) {
                 return true;
             }

@@ -6,19 +6,23 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
 
 /** The undo log's entry for an object that a transaction removes. A rollback cancels the removal. */
-final class RemovalUndo extends Undo {
+public final class RemovalUndo extends Undo {
     private static final Undo REMOVED = new RemovalUndo();
 
     private RemovalUndo() {}
 
-    /** Marks an object for removal. The transaction holds its lock. */
+    /** Marks an object for removal, and has its store append the tombstone after the commit. */
     static void note(UndoLog log, DurableObject durable) {
-        DurableStore store = durable.store();
+        mark(log, durable.context());
+        log.afterwards(durable.store()::tryCompleteRemovals);
+    }
+
+    /** Marks an object for removal. The transaction holds its lock. */
+    public static void mark(UndoLog log, ObjectContext object) {
         log.begin(1, 0);
-        log.put(durable.context());
+        log.put(object);
         log.end(REMOVED);
-        durable.context().removedInUnit(true);
-        log.afterwards(store::tryCompleteRemovals);
+        object.removedInUnit(true);
     }
 
     @Override

@@ -1,12 +1,14 @@
 package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.state.Residence;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -140,14 +142,27 @@ final class SharedCall implements Residence.Completion {
         void send() {
             if (!isSent) {
                 isSent = true;
-                objects.forEach(each -> each.image.describe(
-                        each.object.outboxesWithMessages(), each.object.copy().declarations()));
+                objects.forEach(this::describe);
                 if (transaction.outer() != null) {
                     transaction.write();
                 } else {
                     transaction.commit();
                 }
             }
+        }
+
+        private void describe(Locked locked) {
+            SharedObject object = locked.object;
+            boolean isRemoved = object.isRemovedByThisThread();
+            if (isRemoved) {
+                // The tombstone raises the version, by which a commit without an answer finds its outcome.
+                CheckpointDirectory.giveUp(
+                        locked.image.store(), List.of(object.copy().durable().identity()));
+                transaction.remove(locked.image);
+            }
+            locked.image.describe(
+                    isRemoved ? Set.of() : object.outboxesWithMessages(),
+                    object.copy().declarations());
         }
 
         /** Notes that the unit has committed. */
@@ -186,6 +201,9 @@ final class SharedCall implements Residence.Completion {
                                     || each.image.writes() != each.writes
                                     || (each.object.hasUnlogged() && !each.hadUnlogged && unit == null))) {
                         each.image.discard();
+                    } else if (isCommitted && each.object.isRemovedByThisThread()) {
+                        ObjectCopy copy = each.object.copy();
+                        copy.end(ObjectCopy.removed(copy.durable().identity()));
                     }
                 }
                 transaction.close();

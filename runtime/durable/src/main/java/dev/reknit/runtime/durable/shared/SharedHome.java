@@ -3,10 +3,13 @@ package dev.reknit.runtime.durable.shared;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.MovableObject;
+import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.SerialExecutor;
 import dev.reknit.runtime.durable.context.StoreContext;
@@ -17,6 +20,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.durable.lifecycle.ObjectAssembly;
 import dev.reknit.runtime.durable.lifecycle.OtherStores;
+import dev.reknit.runtime.durable.lifecycle.RemovalUndo;
 import dev.reknit.runtime.durable.lifecycle.StoreHome;
 import dev.reknit.runtime.durable.monitor.StoreBean;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
@@ -26,6 +30,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.metrics.StoreMeters;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.SharedStore.Ownership;
@@ -373,6 +378,27 @@ public final class SharedHome extends StoreHome implements Viewed {
         boolean existed = exists(type, identity);
         delete(type.identities(identity.key()));
         return existed;
+    }
+
+    @Override
+    public boolean removeInUnit(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
+        for (Object object = find.get(); object != null; object = find.get()) {
+            if (!(MovableObject.of(object) instanceof SharedObject shared)) {
+                return super.removeInUnit(identity, unit, find);
+            }
+            boolean wasLocked = shared.isRetained();
+            unit.lock(object, unit.site());
+            // Another call may have removed the object meanwhile. It is then closed, or has started again.
+            if (!shared.isClosed()) {
+                ObjectContext context = shared.copy().durable().context();
+                boolean exists = wasLocked || context.store().hasAnythingOf(identity);
+                if (exists) {
+                    RemovalUndo.mark(Objects.requireNonNull(UndoLog.current()), context);
+                }
+                return exists;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -540,6 +540,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     @Override
+    public boolean isRemovedByThisThread() {
+        return isRetained() && copy.durable().context().isRemovedInUnit();
+    }
+
+    @Override
     public boolean isBeingSaved() {
         return lock.isHeldByCurrentThread();
     }

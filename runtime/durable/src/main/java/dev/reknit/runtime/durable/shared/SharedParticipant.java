@@ -57,6 +57,11 @@ final class SharedParticipant implements RowParticipant {
         if (outer != null ? decides == outer : isBeside(decides)) {
             journal.stage(unit);
         } else if (outer == null && decides instanceof OuterTransaction) {
+            if (object.isRemovedByThisThread()) {
+                throw new RefusedCallException(unit + " was rolled back: " + name() + " can be removed only by the"
+                        + " transaction that has locked its row, but this call commits in two phases. Use the store's"
+                        + " database at the level read committed, or remove the object after the call");
+            }
             isTwoPhase = true;
             journal.prepare(unit, decides);
         } else {

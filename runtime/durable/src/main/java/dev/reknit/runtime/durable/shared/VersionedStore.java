@@ -135,6 +135,9 @@ public interface VersionedStore extends SharedStore {
         /** Forgets an image whose row lock has ended with a savepoint of the {@link #outer} transaction. */
         void drop(Image image);
 
+        /** Makes the commit delete all rows of an object that was {@linkplain #add added}, and that has writes. */
+        void remove(Image image);
+
         /** Returns the application's transaction if the rows are locked in that transaction; otherwise null. */
         @Nullable
         OuterTransaction outer();
