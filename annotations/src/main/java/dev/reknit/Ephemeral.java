@@ -9,6 +9,9 @@ import java.lang.annotation.Target;
 /**
  * A field that is not part of the object's state, as {@code transient} is for serialization: {@link
  * Checkpointed} neither captures nor restores it. For caches, loggers, connections, metrics.
+ *
+ * <p>On a {@code transient} field, it declares that a recovery may leave the field unset, so that neither the build nor
+ * verification reports that.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -95,8 +95,12 @@ class Door {
     private final transient ReentrantLock lock = new ReentrantLock();
     private int opened;
 
+    @Ephemeral
+    private transient String label;
+
     Door(Lobby lobby) {
         this.lobby = lobby;
+        label = "door to " + (lobby != null);
     }
 }
 

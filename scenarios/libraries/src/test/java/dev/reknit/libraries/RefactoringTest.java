@@ -100,7 +100,7 @@ class RefactoringTest {
     }
 
     private void run(Program program, int release) throws Exception {
-        assertThat(program.problems()).noneMatch(each -> each.startsWith("ERROR"));
+        assertThat(program.problems()).noneMatch(each -> each.startsWith("ERROR") || each.contains("label"));
         results = program.run("Steps", String.valueOf(release)).stream()
                 .map(each -> each.split(": ", 2))
                 .collect(Collectors.toMap(each -> each[0], each -> each[1]));

@@ -3,6 +3,7 @@ package dev.reknit.programs;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.project.ProjectInputs;
 import dev.reknit.weaver.project.ProjectWeaver;
 import dev.reknit.weaver.project.WeaveOptions;
@@ -76,6 +77,9 @@ final class ShippingReleases {
         WovenProject woven =
                 ProjectWeaver.weave(classes, new ProjectInputs(folder, output, classPath, modules, true, options));
         assertThat(woven.failures()).isEmpty();
+        assertThat(woven.report().classes())
+                .flatMap(each -> each.problems())
+                .noneMatch(each -> each.severity() == Problem.Severity.ERROR);
         write(woven.rewritten(), output);
         return output;
     }

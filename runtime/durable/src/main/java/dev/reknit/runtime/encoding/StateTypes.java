@@ -385,7 +385,10 @@ public final class StateTypes {
                 return UnwovenParts.failure(type);
             }
         } catch (ClassNotFoundException | LinkageError gone) {
-            // The class was renamed or removed, as the message below says.
+            if (LibraryTypes.isKnown(name)) {
+                return new StateReadException("The saved state has an object of the class " + name
+                        + ", which this version of its library lacks. " + LibraryTypes.UPGRADE_REMEDY);
+            }
         }
         return new StateReadException("The saved state has an object of the class " + name
                 + ", which is not among the allowed classes of this state. If the class was renamed or moved, give"

@@ -5,7 +5,6 @@ import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.Objects;
-import net.bytebuddy.jar.asm.Opcodes;
 
 /** Validates uses of {@link dev.reknit.Ephemeral}. */
 public final class EphemeralCheck implements Check {
@@ -15,8 +14,6 @@ public final class EphemeralCheck implements Check {
         if (field.isStatic()) {
             problems.warning(
                     subject, "has no effect on a static field, which is not part of an object's state; remove it");
-        } else if ((field.access() & Opcodes.ACC_TRANSIENT) != 0) {
-            problems.warning(subject, "has no effect on a transient field, which is not captured anyway; remove it");
         }
     }
 }

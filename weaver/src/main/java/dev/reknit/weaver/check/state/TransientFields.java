@@ -78,7 +78,8 @@ public final class TransientFields {
                     code.of(new Use(false, type.name(), method.name(), method.descriptor())).stream()
                             .filter(each -> each.isField() && each.owner().equals(type.name()))
                             .flatMap(each -> type.field(each.name()).stream())
-                            .filter(FieldModel::isTransient)
+                            .filter(each -> each.isTransient()
+                                    && each.annotation(State.EPHEMERAL).isEmpty())
                             .forEach(each -> into.add(each.name()));
                 }
             }

@@ -103,7 +103,10 @@ public record UnsupportedState(List<String> certain, List<String> possible, bool
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            created = name.equals("<init>") && !RawClassFile.isPlatform(owner) ? owner : null;
+            // An already woven class creates tracked subclasses in place of the JDK's collections.
+            boolean isSupported =
+                    RawClassFile.isPlatform(owner) || owner.startsWith("dev/reknit/runtime/state/collections/");
+            created = name.equals("<init>") && !isSupported ? owner : null;
         }
 
         @Override

@@ -177,7 +177,6 @@ final class CheckpointedCases {
         private static int shared;
 
         @Ephemeral
-        @Expect("warning: @Ephemeral: has no effect on a transient field, which is not captured anyway; remove it")
         private transient int passing;
     }
 }

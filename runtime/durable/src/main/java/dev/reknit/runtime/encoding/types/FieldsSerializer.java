@@ -95,7 +95,8 @@ public final class FieldsSerializer extends Serializer {
                 && CapturableTypes.isLibrary(type())) {
             throw new StateReadException(
                     "The saved state has a " + type().getName() + " with the fields " + mapping.lost()
-                            + ", which this version of the library has replaced. " + LibraryTypes.UPGRADE_REMEDY);
+                            + ", which this version of the class has replaced. " + LibraryTypes.UPGRADE_REMEDY
+                            + " If the class is yours, give a renamed field @FormerNames, or weave its module as state.");
         }
     }
 

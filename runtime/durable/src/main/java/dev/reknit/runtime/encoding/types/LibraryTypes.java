@@ -64,7 +64,7 @@ public final class LibraryTypes {
             "kotlin.Lazy");
 
     /** The remedy if a saved object does not fit the current version of its class, which the user cannot change. */
-    static final String UPGRADE_REMEDY =
+    public static final String UPGRADE_REMEDY =
             "Start with the former version of that class, and move the values to a type of your own.";
 
     private LibraryTypes() {}
