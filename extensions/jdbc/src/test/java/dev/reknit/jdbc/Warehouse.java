@@ -1,5 +1,6 @@
 package dev.reknit.jdbc;
 
+import java.util.List;
 import java.util.function.Supplier;
 
 /** A durable object with many kinds of state, as all class loaders know it. */
@@ -19,6 +20,8 @@ public interface Warehouse {
         OBJECT_ARRAY,
         DEQUE,
         LINKED_MAP,
+        ACCESS_ORDERED_MAP,
+        LINKED_SET,
         HEAP,
         BITS,
         COUNTER,
@@ -52,6 +55,9 @@ public interface Warehouse {
     Object marker();
 
     byte[] bytes();
+
+    /** Returns the elements of a deque or linked map, which keep their identity unless it is refilled. */
+    List<Object> elements(Part part);
 
     /** Declared read-only. */
     <T> T reading(Supplier<T> body);

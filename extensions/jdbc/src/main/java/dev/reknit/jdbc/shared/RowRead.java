@@ -16,6 +16,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class RowRead implements Version {
     private static final int VERSION = 0;
     private static final int STANDBY = -1;
+    private static final Lock LARGE_QUERIES = new ReentrantLock();
 
     private final JdbcSharedStore store;
     private final Subject subject;
     private final ObjectName name;
     private final @Nullable ObjectImage known;
+    private final boolean wasDiscarded;
 
     /** The version of the known image before the statement; matches no row if there is none. */
     private final RowVersion earlier;
@@ -49,6 +53,7 @@ final class RowRead implements Version {
         this.subject = subject;
         this.name = store.nameOf(subject);
         this.known = known;
+        this.wasDiscarded = known != null && known.isDiscarded();
         this.earlier = committed == null ? RowVersion.ABSENT : committed.version;
         this.base = committed == null ? null : committed.files();
     }
@@ -60,7 +65,12 @@ final class RowRead implements Version {
         boolean mayBeRenamed = true;
         FileQuery query = firstQuery();
         while (true) {
-            boolean exists = select(query, running);
+            if (query == null || query.extraMillis() == 0) {
+                select(query, running);
+            } else if (!selectLarge(query)) {
+                return this;
+            }
+            boolean exists = found.id() != 0;
             if (!exists && (query == null || !query.isWhole())) {
                 query = FileQuery.all(name.ofLease());
             } else if (exists && !ObjectRows.EVERYBODY.equals(owner)) {
@@ -78,7 +88,7 @@ final class RowRead implements Version {
 
     /** Returns null if the version alone is likely to suffice. */
     private @Nullable FileQuery firstQuery() {
-        if (known == null || earlier.isBlank() || (base == null && known.isDiscarded())) {
+        if (known == null || earlier.isBlank() || (base == null && wasDiscarded)) {
             return FileQuery.all(name.ofLease());
         }
         return base == null
@@ -102,13 +112,29 @@ final class RowRead implements Version {
         return null;
     }
 
-    private boolean select(@Nullable FileQuery query, @Nullable RowTransaction running) throws IOException {
+    private void select(@Nullable FileQuery query, @Nullable RowTransaction running) throws IOException {
         Database.Work<Boolean> work = (connection, again) -> select(connection, query);
+        boolean unused =
+                running != null ? running.query(work) : store.database().query(work);
+    }
+
+    /**
+     * Runs one large query at a time, so that concurrent getters do not fill the heap with the same files. Returns false
+     * instead if another thread has replaced the known image meanwhile; this version is then not readable.
+     */
+    private boolean selectLarge(FileQuery query) throws IOException {
         Database database = store.database();
-        if (query != null && query.extraMillis() > 0) {
-            return database.once(database.attemptMillis() + query.extraMillis()).execute(work);
+        LARGE_QUERIES.lock();
+        try {
+            if (known != null && !wasDiscarded && known.isDiscarded()) {
+                return false;
+            }
+            boolean unused = database.once(database.attemptMillis() + query.extraMillis())
+                    .execute((connection, again) -> select(connection, query));
+            return true;
+        } finally {
+            LARGE_QUERIES.unlock();
         }
-        return running != null ? running.query(work) : database.query(work);
     }
 
     /** A query for all files starts at {@code reknit_lease}, which also lists the objects that are not migrated. */

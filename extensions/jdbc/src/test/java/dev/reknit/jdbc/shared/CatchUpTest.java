@@ -11,15 +11,21 @@ import dev.reknit.jdbc.Warehouse.Part;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.jdbc.woven.Depot;
 import dev.reknit.runtime.durable.Checkpoints;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -76,6 +82,39 @@ public class CatchUpTest {
         assertThat(one.warehouse("north").marker()).isSameAs(here);
         assertThat(other.warehouse("north").marker()).isSameAs(there);
         assertStoredStateIsTheModel();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEQUE", "LINKED_MAP"})
+    void editsOfAnOrderedCollection_leaveItsOtherElementsAlone(Part part) {
+        one.warehouse("north")
+                .atomically(() -> LongStream.range(1_000, 1_400).forEach(seed -> change(one, part, seed)));
+        Warehouse there = other.warehouse("north");
+        for (long seed = 2_000; seed < 2_015; seed++) {
+            List<Object> before = there.elements(part);
+            change(one, part, seed);
+            List<Object> after = there.elements(part);
+
+            assertThat(after).isEqualTo(model.elements(part));
+            assertThat(after.stream().filter(each -> before.stream().noneMatch(old -> old == each)))
+                    .hasSizeLessThanOrEqualTo(1);
+        }
+    }
+
+    @Test
+    void encryptedAndCompressedRecords_areAppliedInPlace(@TempDir Path folder) throws IOException {
+        Path keys = Files.createTempFile(folder, "keys", "");
+        Files.writeString(keys, "one = " + Base64.getEncoder().encodeToString(new byte[32]));
+        Stream.of(one, other)
+                .forEach(each -> each.set("encryption", "file:" + keys).set("compression", "on"));
+        change(one, Part.FIELD, 0);
+        Object marker = other.warehouse("north").marker();
+        for (int seed = 0; seed < 20; seed++) {
+            change(seed % 2 == 0 ? one : other, Part.MAP, seed);
+        }
+
+        assertThat(one.warehouse("north").contents()).isEqualTo(model.contents());
+        assertThat(other.warehouse("north").marker()).isSameAs(marker);
     }
 
     @Test

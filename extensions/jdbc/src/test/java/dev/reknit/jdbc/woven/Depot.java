@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -42,6 +43,8 @@ public class Depot implements Warehouse {
     private final Item[] shelves = new Item[40];
     private final Deque<Long> deque = new ArrayDeque<>();
     private final Map<String, Long> linked = new LinkedHashMap<>();
+    private final Map<String, Long> recent = new LinkedHashMap<>(16, 0.75f, true);
+    private final Set<String> linkedSet = new LinkedHashSet<>();
     private final PriorityQueue<Integer> heap = new PriorityQueue<>();
     private final BitSet bits = new BitSet();
     private final AtomicLong counter = new AtomicLong();
@@ -130,7 +133,16 @@ public class Depot implements Warehouse {
             case BYTES -> bytes[random.nextInt(bytes.length)]++;
             case OBJECT_ARRAY -> shelves[number % shelves.length] = adds ? new Item(name) : map.get(name);
             case DEQUE -> {
-                Object unused = adds ? deque.add(seed) : deque.poll();
+                if (adds) {
+                    boolean unused = number % 3 == 0 ? deque.offerFirst(seed) : deque.offerLast(seed);
+                } else {
+                    Object unused = number % 2 == 0 ? deque.pollFirst() : deque.pollLast();
+                }
+            }
+            case ACCESS_ORDERED_MAP -> recent.compute(name, (any, old) -> adds ? Long.valueOf(seed) : null);
+            case LINKED_SET -> {
+                linkedSet.remove(name);
+                boolean unused = adds && linkedSet.add(name);
             }
             case LINKED_MAP -> linked.compute(name, (any, old) -> adds ? Long.valueOf(seed) : null);
             case HEAP -> {
@@ -191,6 +203,8 @@ public class Depot implements Warehouse {
                         Arrays.toString(shelves),
                         deque,
                         linked,
+                        recent,
+                        linkedSet,
                         new TreeSet<>(heap),
                         String.valueOf(heap.peek()),
                         bits,
@@ -219,6 +233,12 @@ public class Depot implements Warehouse {
     @Override
     public Object marker() {
         return marker;
+    }
+
+    @Override
+    @Checkpointed(readOnly = true)
+    public List<Object> elements(Part part) {
+        return List.copyOf(part == Part.DEQUE ? deque : linked.values());
     }
 
     @Override

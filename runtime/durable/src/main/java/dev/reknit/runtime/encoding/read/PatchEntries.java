@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the entries of one encoding for a {@link GraphPatch}. An {@link ObjectLoader} creates the new objects, and
- * refills those that are written whole. Fields, keys, and the splices of lists and arrays are changed directly. Any
- * other edited collection is refilled from its encoded copy.
+ * refills those that are written whole. Fields, keys, and the splices of lists and arrays are changed directly, and
+ * so are most {@link OrderedSplices}. Any other edited collection is refilled from its encoded copy.
  *
  * <p>A change by key is declined unless the key is a value, because the hash or order of any other key may have changed
  * together with the collection. Used once.
@@ -65,13 +65,15 @@ final class PatchEntries {
      * An entry that changes a part of a live object.
      *
      * @param edited the encoded copy after the edits; null unless the entry has edits
+     * @param splices those edits, unless they are applied by index
      */
     private record Change(
             Object object,
             long number,
             byte kind,
             ByteInput body,
-            @Nullable PieceTable edited) {}
+            @Nullable PieceTable edited,
+            @Nullable OrderedSplices splices) {}
 
     PatchEntries(
             GraphPatch graph, ObjectTable table, ObjectLoader loader, InstanceLock lock, Consumer<Object> changed) {
@@ -140,16 +142,20 @@ final class PatchEntries {
 
     private void takeChange(Object object, long number, byte kind, ByteInput body, ByteOutput whole) {
         if (kind != EditEntries.EDITS) {
-            changes.add(new Change(object, number, kind, body, null));
+            changes.add(new Change(object, number, kind, body, null, null));
             return;
         }
-        PieceTable edited = edits.apply(object, number, new ByteInput(body.bytes, body.at, body.end));
-        if (edited == null) {
-            throw declined("edits of another revision of a " + object.getClass().getName());
-        }
         Serializer serializer = Serializers.of(object);
-        if (object.getClass().isArray() || (object instanceof List && serializer instanceof ElementsSerializer)) {
-            changes.add(new Change(object, number, kind, body, edited));
+        boolean hasIndexes =
+                object.getClass().isArray() || (object instanceof List && serializer instanceof ElementsSerializer);
+        OrderedSplices splices = hasIndexes ? null : OrderedSplices.of(object, serializer, stored.scan());
+        PieceTable edited = edits.apply(object, number, new ByteInput(body.bytes, body.at, body.end), splices);
+        if (edited == null) {
+            throw declined(
+                    "edits of another revision of a " + serializer.descriptor().name());
+        }
+        if (hasIndexes || (splices != null && splices.isDirect(edited))) {
+            changes.add(new Change(object, number, kind, body, edited, splices));
         } else {
             int lengthAt = whole.putHead(number, table.classes().add(serializer.descriptor()));
             whole.putBytes(edited.body(), 0, edited.body().length);
@@ -206,7 +212,13 @@ final class PatchEntries {
         switch (change.kind) {
             case EditEntries.FIELDS -> changeFields(change.object);
             case EditEntries.STORED_KEYS -> changeKeys(change.object);
-            case EditEntries.EDITS -> edit(change.object);
+            case EditEntries.EDITS -> {
+                if (change.splices != null) {
+                    change.splices.apply(reader);
+                } else {
+                    edit(change.object);
+                }
+            }
             default -> throw declined("changes of kind " + change.kind);
         }
         reader.goBack(place);

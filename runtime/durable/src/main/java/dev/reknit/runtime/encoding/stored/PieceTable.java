@@ -35,7 +35,7 @@ public final class PieceTable {
     private long editBytes;
 
     /** Receives each splice before it is applied. */
-    interface Observer {
+    public interface Observer {
         void splice(int index, ByteInput removed, ByteInput added);
     }
 
@@ -107,6 +107,11 @@ public final class PieceTable {
         ElementBlock added = new ElementBlock(new ByteInput(in.bytes, from, in.at), type.contents(), scan);
         Halves halves = split(root, index);
         root = join(join(halves.left, piece(added, 0, added.count)), split(halves.right, removed).right);
+    }
+
+    /** Returns the fields of the collection, as the last edit has set them. */
+    public ByteInput fields() {
+        return new ByteInput(fields, 0, fields.length);
     }
 
     /** Returns the whole body. */

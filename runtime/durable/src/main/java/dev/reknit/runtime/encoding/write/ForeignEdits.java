@@ -34,7 +34,8 @@ public final class ForeignEdits {
      * @param entry the bytes after the entry's kind
      * @return the edited copy; null if the edits do not begin at the current revision
      */
-    public @Nullable PieceTable apply(Object collection, long number, ByteInput entry) {
+    public @Nullable PieceTable apply(
+            Object collection, long number, ByteInput entry, PieceTable.@Nullable Observer observer) {
         int revision = entry.four();
         PieceTable contents = contentsAt(collection, number, revision);
         if (contents == null) {
@@ -42,7 +43,7 @@ public final class ForeignEdits {
         }
         for (; !entry.atEnd(); revision++) {
             int from = entry.skip(entry.count());
-            contents.apply(Arrays.copyOfRange(entry.bytes, from, entry.at), null);
+            contents.apply(Arrays.copyOfRange(entry.bytes, from, entry.at), observer);
         }
 
         EditHistory next = new EditHistory(number, revision);

@@ -1,0 +1,150 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.Keys;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
+import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.PieceTable;
+import dev.reknit.runtime.encoding.stored.Scan;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.Tag;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The splices of one entry, for a collection that has an order but no access by index. They can be applied directly if
+ * they are at the ends of a deque; or if they remove keys from a linked map or set, replace values, or append. Used once.
+ */
+final class OrderedSplices implements PieceTable.Observer {
+    private final Object collection;
+    private final Scan scan;
+    private final boolean isMap;
+    private final List<Splice> splices = new ArrayList<>(2);
+    private int size;
+    private boolean isDirect = true;
+
+    /** @param keepsKeys whether only the values of a map are replaced */
+    private record Splice(ByteInput removed, int removedCount, ByteInput added, boolean isAtEnd, boolean keepsKeys) {}
+
+    private OrderedSplices(Object collection, Scan scan, int size) {
+        this.collection = collection;
+        this.scan = scan;
+        this.isMap = collection instanceof Map;
+        this.size = size;
+    }
+
+    /** Returns null if the collection is of another kind. */
+    static @Nullable OrderedSplices of(Object collection, Serializer serializer, Scan scan) {
+        if (collection instanceof LinkedHashMap<?, ?> map && serializer instanceof EntriesSerializer) {
+            return new OrderedSplices(map, scan, map.size());
+        }
+        boolean isOrdered = collection instanceof Deque || collection instanceof LinkedHashSet;
+        return isOrdered && serializer instanceof ElementsSerializer
+                ? new OrderedSplices(collection, scan, ((Collection<?>) collection).size())
+                : null;
+    }
+
+    @Override
+    public void splice(int index, ByteInput removed, ByteInput added) {
+        List<ByteBuffer> before = keys(removed);
+        List<ByteBuffer> after = keys(added);
+        boolean isAtEnd = index + before.size() == size;
+        boolean keepsKeys = isMap && before.equals(after);
+        isDirect &= isAtEnd || (collection instanceof Deque ? index == 0 : after.isEmpty() || keepsKeys);
+        splices.add(new Splice(removed, before.size(), added, isAtEnd, keepsKeys && !isAtEnd));
+        size += after.size() - before.size();
+    }
+
+    private List<ByteBuffer> keys(ByteInput elements) {
+        List<ByteBuffer> keys = new ArrayList<>();
+        for (ByteInput in = new ByteInput(elements.bytes, elements.at, elements.end); !in.atEnd(); ) {
+            isDirect &= collection instanceof Deque || in.bytes[in.at] != Tag.OBJECT;
+            keys.add(scan.reference(in));
+            if (isMap) {
+                scan.skip('L', in, null);
+            }
+        }
+        return keys;
+    }
+
+    /**
+     * Returns whether {@link #apply} is possible.
+     *
+     * @param edited the encoded collection after the splices
+     */
+    boolean isDirect(PieceTable edited) {
+        if (isMap && splices.stream().anyMatch(Splice::keepsKeys)) {
+            ByteInput fields = edited.fields();
+            int unused = fields.signedInt();
+            return isDirect && !fields.bool(); // In an access-ordered map, replacing a value would move its key.
+        }
+        return isDirect;
+    }
+
+    @SuppressWarnings("unchecked") // The elements are those that the collection has in the other process.
+    void apply(StateReader reader) {
+        for (Splice each : splices) {
+            List<@Nullable Object> added = read(each.added, reader, false);
+            if (collection instanceof Deque<?> deque) {
+                apply((Deque<@Nullable Object>) deque, each, added);
+                continue;
+            }
+            Collection<?> keys = collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection;
+            if (!each.keepsKeys) {
+                read(each.removed, reader, isMap).forEach(key -> keys.remove(checked(key)));
+            }
+            for (int i = 0; i < added.size(); i++) {
+                Object key = checked(added.get(i));
+                if (collection instanceof Map<?, ?> map) {
+                    ((Map<@Nullable Object, @Nullable Object>) map).put(key, added.get(++i));
+                } else {
+                    ((Collection<@Nullable Object>) collection).add(key);
+                }
+            }
+        }
+    }
+
+    private static void apply(Deque<@Nullable Object> deque, Splice splice, List<@Nullable Object> added) {
+        for (int i = 0; i < splice.removedCount; i++) {
+            Object unused = splice.isAtEnd ? deque.removeLast() : deque.removeFirst();
+        }
+        for (int i = 0; i < added.size(); i++) {
+            if (splice.isAtEnd) {
+                deque.addLast(added.get(i));
+            } else {
+                deque.addFirst(added.get(added.size() - 1 - i));
+            }
+        }
+    }
+
+    private List<@Nullable Object> read(ByteInput elements, StateReader reader, boolean skipsValues) {
+        List<@Nullable Object> read = new ArrayList<>();
+        StateReader.Place place = reader.leave();
+        reader.enter(elements.bytes, elements.at, elements.end, -1);
+        reader.begin(StoredClass.NONE);
+        while (!reader.atEnd()) {
+            read.add(reader.takeReference());
+            if (skipsValues) {
+                scan.skip('L', reader, null);
+            }
+        }
+        reader.goBack(place);
+        return read;
+    }
+
+    private @Nullable Object checked(@Nullable Object key) {
+        if (!Keys.isFoundByBytes(collection, key)) {
+            throw PatchEntries.declined("a key that is not a value");
+        }
+        return key;
+    }
+}
