@@ -23,8 +23,11 @@ public final class SqlAdvice {
             "90098", // H2: the database was closed
             "90121"); // H2: the database is being closed
 
-    /** MySQL's errors without a specific state: table full, lock timeout, read-only, killed, idle for too long. */
-    private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1020, 1114, 1205, 1290, 1317, 1836, 1927, 4031);
+    /**
+     * MySQL's errors without a specific state: table full, lock timeout, read-only, killed, idle for too long. MariaDB
+     * reports 1467 if two inserts deadlock over the auto-increment lock.
+     */
+    private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1020, 1114, 1205, 1290, 1317, 1467, 1836, 1927, 4031);
 
     /** MySQL's errors for too many connections: of the server, of any user, and of this user. */
     private static final Set<Integer> LIMITS_IN_MYSQL = Set.of(1040, 1203, 1226);
