@@ -85,6 +85,37 @@ class ModuleChangesTest {
         assertThat(fixed.run(MAIN)).containsExactly("10 true");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void replacedFinalField_isReported_andRecoveredByTheAttribute(Program.Way way) throws Exception {
+        Project kept = numbered(way, false);
+        assertThat(kept.run(MAIN, "101")).containsExactly("101 1");
+        assertThatThrownBy(() -> kept.run(MAIN, "501")).hasMessageContainingAll("Header.number", "recoverFinals");
+        assertThat(numbered(way, true).run(MAIN, "501")).containsExactly("101 2");
+    }
+
+    private Project numbered(Program.Way way, boolean recoverFinals) throws IOException {
+        return new Project(way, folder).module("""
+                        package com.acme.domain;
+                        public class Header {
+                            private final String number;
+                            private int revision;
+                            public Header(String number) { this.number = number; }
+                            public String revise() { return number + " " + ++revision; }
+                        }""").module("""
+                        package com.acme;
+                        @Checkpointed(recoverFinals = %s)
+                        public class Shop {
+                            private final com.acme.domain.Header header;
+                            Shop(String number) { header = new com.acme.domain.Header(number); }
+                            @Journaled String revise() { return header.revise(); }
+                            public static void main(String[] arguments) {
+                                System.out.println(new Shop(arguments[0]).revise());
+                                Runtime.getRuntime().halt(0);
+                            }
+                        }""".formatted(recoverFinals));
+    }
+
     private Project project(Program.Way way, String name, String modifier) throws IOException {
         return new Project(way, folder.resolve(name))
                 .module(ORDER.replace("MODIFIER", modifier))

@@ -12,6 +12,7 @@ import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import java.util.ArrayList;
@@ -112,7 +113,8 @@ final class ConstructedObjects {
                 FinalFields.forEach(
                         serializer, type, reader, graph, (field, saved, in) -> all.assign(field, there, saved, in));
             }
-        } else if (serializer instanceof SaveableSerializer) {
+        } else if (serializer instanceof SaveableSerializer
+                || (serializer instanceof FieldsSerializer && !LibraryTypes.isKnown(serializer.type()))) {
             FinalFields.forEach(
                     serializer,
                     type,
