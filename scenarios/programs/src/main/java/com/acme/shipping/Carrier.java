@@ -3,6 +3,7 @@ package com.acme.shipping;
 import dev.reknit.Atomic;
 import dev.reknit.programs.Shipping;
 import dev.reknit.runtime.durable.Checkpoints;
+import java.lang.ref.Reference;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,8 @@ public final class Carrier implements Shipping {
             case RELEASE, CHECKPOINT -> save(from, call == Call.RELEASE);
             default -> from.change(call, parcel, value, fails);
         }
+        // Once a depot is collected, nothing can tell a parcel in transit from one whose change is lost.
+        Reference.reachabilityFence(from);
     }
 
     private void remove(String depot) {

@@ -1,4 +1,4 @@
-/** A program that moves parcels between depots. Start at {@code Carrier}. */
+/** A program that moves parcels between depots. Start reading at {@link com.acme.shipping.Carrier}. */
 @NullMarked
 package com.acme.shipping;
 

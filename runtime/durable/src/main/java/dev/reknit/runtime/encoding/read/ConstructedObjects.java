@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
+import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.jdk.BuiltIn;
@@ -53,7 +54,9 @@ final class ConstructedObjects {
 
     /** Selects the rule for final fields that the class of a durable object declares. */
     void begin(Object root) {
-        recovered = RecoveredFinals.appliesTo(root) ? new RecoveredFinals(graph, fixed, afterFinals) : null;
+        Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
+        boolean all = declared != null && declared.recoverFinals();
+        recovered = all ? new RecoveredFinals(graph, fixed, afterFinals) : null;
     }
 
     /** Binds a number to the object in a final field, and restores the saved state into that object. */

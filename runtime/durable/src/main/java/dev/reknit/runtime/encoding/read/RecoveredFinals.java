@@ -64,11 +64,6 @@ final class RecoveredFinals {
         this.afterFinals = afterFinals;
     }
 
-    static boolean appliesTo(Object root) {
-        Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
-        return declared != null && declared.recoverFinals();
-    }
-
     void filled(Object there) {
         filled.add(there);
     }
