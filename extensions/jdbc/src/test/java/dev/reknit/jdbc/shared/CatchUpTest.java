@@ -183,6 +183,19 @@ public class CatchUpTest {
         }
     }
 
+    @Test
+    void transientCache_isCleared_butNotACollectionOfOthers_andAFinalOneIsReported() {
+        Class<?> type = WovenClasses.load("CachingWallet");
+        Wallet here = one.get(type, "ann");
+        for (int size = 1; size <= 3; size++) {
+            other.get(type, "ann").add(size);
+            assertThat(here.size()).isEqualTo(size);
+        }
+
+        assertThat(here.amounts()).containsExactly(1L, 2L, 3L);
+        assertThat(one.warnings()).singleElement().asString().contains("SHARED_FIELD_NOT_RESET", "CachingWallet.notes");
+    }
+
     /** The lowest bits of the stamp stand for the type arguments of the writer's classes. */
     @Test
     void commitOfClassesWithOtherDeclarations_causesAReload() {

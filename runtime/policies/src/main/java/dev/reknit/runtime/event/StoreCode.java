@@ -73,6 +73,11 @@ public enum StoreCode implements Condition {
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
     STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
+    SHARED_FIELD_NOT_RESET(
+            WARN,
+            "final transient collection keeps its contents when another process changes the object",
+            "field",
+            "remove final if it is a cache, or else mark it @Ephemeral"),
     SHARED_OBJECT_OWNED(
             WARN,
             "object of a shared store constructed with new, other processes cannot use it, and it can change"

@@ -84,7 +84,7 @@ final class ObjectCopy {
         this.home = home;
         this.self = Objects.requireNonNull(durable.object());
         this.extension = extension;
-        this.constructed = new ConstructedState(durable, self);
+        this.constructed = new ConstructedState(durable, self, this::constructDetached);
         this.durable = durable;
         this.image = image;
         this.wasSaved = isSaved(durable);
@@ -160,21 +160,23 @@ final class ObjectCopy {
             }
             pristine = false;
             wasSaved = true;
-            isIntact = version.hasDeclarations(declarations());
+            if (!version.hasDeclarations(declarations())) {
+                return false;
+            }
+            constructed.resetUnsavedFields();
+            extension.recovered(true);
+            isIntact = true;
         } catch (RuntimeException declined) {
             // Recovery reads the same records, and reports the failure if they are at fault.
             pristine = false;
             wasSaved = true;
+            return false;
         } finally {
             if (!isIntact) {
                 image.discard();
             }
         }
-        if (isIntact) {
-            constructed.resetUnsavedFields();
-            extension.recovered(true);
-        }
-        return isIntact;
+        return true;
     }
 
     private void apply(JournalRecord record) {
@@ -283,25 +285,28 @@ final class ObjectCopy {
 
     /** Returns the state of a newly constructed object; null if this object must be closed permanently instead. */
     private @Nullable StateImage constructAgain() {
+        Object fresh = wasSaved && requests.get() == confirmedRequests.get() ? null : constructDetached();
+        return fresh == null ? null : StateImage.of(fresh, durable.context().types());
+    }
+
+    /** Runs the factory for an instance that is not durable. Returns null if the factory is not known yet. */
+    private @Nullable Object constructDetached() {
         Function<Object, ?> known = factory;
-        if (known == null || (wasSaved && requests.get() == confirmedRequests.get())) {
-            return null;
-        }
-        Object fresh = home.constructDetached(durable.identity(), () -> known.apply(Objects.requireNonNull(key)));
-        return StateImage.of(fresh, durable.context().types());
+        return known == null
+                ? null
+                : home.constructDetached(durable.identity(), () -> known.apply(Objects.requireNonNull(key)));
     }
 
     /** Creates a second instance with the state of an image, which is only for reading. Needs no lock. */
     Object instantiate(Image state) {
-        Function<Object, ?> known = factory;
         DurableObject live = durable;
-        if (known == null) {
+        if (factory == null) {
             throw new LockTimeoutException(live + " is held by the call that has loaded it. Try again");
         }
         Object[] created = new Object[1];
         try (Environment.Binding here = home.environment().bind()) {
             UndoLog.apart(() -> {
-                created[0] = home.constructDetached(live.identity(), () -> known.apply(Objects.requireNonNull(key)));
+                created[0] = Objects.requireNonNull(constructDetached());
                 DurableStore store = home.open(live.type(), live.identity(), state);
                 load(home.assemble(new NewObject(created[0], live.type(), live.identity()), store), created[0]);
             });

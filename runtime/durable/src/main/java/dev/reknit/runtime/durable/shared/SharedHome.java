@@ -95,6 +95,8 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** The classes whose construction with {@code new} has been logged. */
     private final Set<String> reportedAsOwned = ConcurrentHashMap.newKeySet();
 
+    private final Set<String> checkedForCaches = ConcurrentHashMap.newKeySet();
+
     private volatile boolean closed;
 
     /** An object that this process owns. This entry must not keep the object reachable. */
@@ -161,6 +163,10 @@ public final class SharedHome extends StoreHome implements Viewed {
     private @Nullable Identity admitCopy(NewObject object, VersionedStore versioned) {
         DurableClass type = object.type();
         MovableClasses.guard(type.type());
+        if (checkedForCaches.add(object.identity().name())) {
+            ConstructedState.neverReset(type.type())
+                    .forEach(field -> environment.publish(StoreCode.SHARED_FIELD_NOT_RESET.at(store, field)));
+        }
         checkOpen(object.identity());
         Subject subject = new Subject(
                 object.identity().member(),

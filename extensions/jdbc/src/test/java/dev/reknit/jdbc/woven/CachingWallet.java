@@ -1,0 +1,53 @@
+package dev.reknit.jdbc.woven;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.Key;
+import dev.reknit.jdbc.Wallet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Has transient collections: a cache, a list that all instances share, and a final one. */
+@Checkpointed
+public class CachingWallet implements Wallet {
+    private static final List<Long> ALL_AMOUNTS = new ArrayList<>();
+
+    @Key
+    private final String key;
+
+    private int size;
+    private transient Map<String, Integer> cache = new HashMap<>();
+    private transient List<Long> allAmounts = ALL_AMOUNTS;
+    private final transient List<String> notes = new ArrayList<>();
+
+    public CachingWallet(String key) {
+        this.key = key;
+    }
+
+    @Override
+    @Journaled
+    public long add(long amount) {
+        addUnjournaled(amount);
+        return size;
+    }
+
+    @Override
+    public void addUnjournaled(long amount) {
+        size++;
+        cache.clear();
+        allAmounts.add(amount);
+    }
+
+    @Override
+    public List<Long> amounts() {
+        return List.copyOf(allAmounts);
+    }
+
+    @Override
+    @Checkpointed(readOnly = true)
+    public int size() {
+        return cache.computeIfAbsent("size", any -> size);
+    }
+}
