@@ -1,5 +1,6 @@
 package dev.reknit.weaver;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.loaded.LoadedRefusals;
 import dev.reknit.weaver.loaded.LoadedRewriter;
@@ -191,13 +192,25 @@ public final class Weaver {
      * outdated.
      */
     List<Problem> outdated(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
-        if (plan.durable() == null || ownership == null) {
+        if (ownership == null || (plan.durable() == null && nest == null)) {
             return List.of();
         }
-        return ownership
-                .outdated(plan.type(), classFile, nest, new NestPlans(this, rules, index), plan.logsEffects())
-                .stream()
-                .map(each -> Problem.at(plan.type().binaryName(), each.severity(), each.why()))
+        NestPlans plans = new NestPlans(this, rules, index);
+        List<TrackingDecisions.Failure> failures = plan.durable() == null
+                ? ownership.unwoven(plan.type(), classFile, plans)
+                : ownership.outdated(plan.type(), classFile, nest, plans, plan.logsEffects());
+        return failures.stream()
+                .map(each -> each.severity() == Problem.Severity.WARNING
+                        ? new Problem(
+                                each.severity(),
+                                plan.type().binaryName(),
+                                "",
+                                "Checkpointed",
+                                null,
+                                null,
+                                each.why(),
+                                WeaveCode.STATE_CLASS_UNWOVEN)
+                        : Problem.at(plan.type().binaryName(), each.severity(), each.why()))
                 .toList();
     }
 

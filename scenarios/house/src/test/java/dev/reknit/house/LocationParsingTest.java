@@ -47,6 +47,7 @@ class LocationParsingTest {
             FileNames Path.of URI.create
             FileNames Path.of text
             JdbcFolderView new File row
+            OtherValues new URL text
             PlatformValues Path::of
             Values File::new
             Values URI::create

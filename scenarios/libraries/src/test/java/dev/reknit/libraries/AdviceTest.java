@@ -39,6 +39,13 @@ class AdviceTest {
             "protected boolean removeEldestEntry(Map.Entry<Integer, Integer> e) { return size() > 1; }";
     private static final String RULE =
             "interface Rule { int add(); } int n; Object show() { return n; } @Journaled void step() { n += rule.add(); } ";
+    private static final String FORMED = """
+            static class Part implements java.io.Serializable {
+                transient int t;
+                private void writeObject(java.io.ObjectOutputStream out) throws Exception { out.writeInt(t); }
+            }
+            Part part = new Part(); Object show() { return part.t; } @Journaled void step() { part.t++; }
+            """;
     private static final String LIST =
             "final List<Object> all = new ArrayList<>(); Object show() { return all.size(); } ";
 
@@ -115,6 +122,12 @@ class AdviceTest {
                     "final transient List<Integer> index = new ArrayList<>(); int n; Object show() { return index; } @Journaled void step() { index.add(n++); }"
                             + " @AfterRecovery private void rebuild() { index.clear(); for (int i = 0; i < n; i++) { index.add(i); } }",
                     "[0, 1]"),
+            new Case(
+                    "Formed",
+                    FORMED,
+                    "WARNING|Formed$Part|are lost (t)|remove transient",
+                    FORMED.replace("transient", ""),
+                    "2"),
             new Case(
                     "Copied",
                     COUNT
@@ -263,6 +276,68 @@ class AdviceTest {
         Project right = project(way, large, Case::right);
         assertThat(right.run("com.acme.Main")).containsExactly("10001");
         assertThat(right.log()).doesNotContain("WARN");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void codec_savesAnUnsupportedType_andPrecedesANewerSerializer(Way way) throws Exception {
+        String codec = """
+                package com.acme;
+                public class %1$sCodec implements dev.reknit.runtime.encoding.StateCodec<%2$s> {
+                    public Class<%2$s> type() { return %2$s.class; }
+                    public String name() { return "%1$s"; }
+                    public int version() { return 1; }
+                    public List<Object> parts(%2$s value) { System.err.println("by %1$sCodec"); return List.of(value.%3$s()); }
+                    public %2$s value(List<Object> parts, int version) { return new %2$s(%4$s); }
+                }
+                """;
+        String main = """
+                package com.acme;
+                @Checkpointed
+                public class Main {
+                    Throwable last;
+                    java.math.MathContext precision;
+                    @Journaled void step() { last = new Throwable("x"); precision = new java.math.MathContext(1); }
+                    public static void main(String[] arguments) {
+                        Main it = new Main();
+                        System.out.println(it.last + " " + (it.precision == null ? 0 : it.precision.getPrecision()));
+                        it.step();
+                        Runtime.getRuntime().halt(0);
+                    }
+                }
+                """;
+        Project project = new Project(way, folder)
+                .codec("com.acme.FailureCodec")
+                .codec("com.acme.PrecisionCodec")
+                .module(
+                        main,
+                        codec.formatted("Failure", "Throwable", "getMessage", "(String) parts.get(0)"),
+                        codec.formatted(
+                                "Precision", "java.math.MathContext", "getPrecision", "(Integer) parts.get(0)"));
+
+        assertThat(project.problems()).isEmpty();
+        assertThat(project.run("com.acme.Main")).containsExactly("null 0");
+        assertThat(project.run("com.acme.Main")).containsExactly("java.lang.Throwable: x 1");
+        assertThat(project.log()).contains("by PrecisionCodec");
+    }
+
+    @Test
+    void renamedComparatorConstant_isRejectedUntilItHasItsFormerName() throws Exception {
+        List<Case> sorted = OF_CALLS.subList(0, 1);
+        project(BUILD, sorted, Case::right).run("com.acme.Main");
+        Function<Case, String> renamed = each -> each.right().replace("LONGEST", "WIDEST");
+
+        assertThat(project(BUILD, sorted, renamed).runDespiteErrors("com.acme.Main"))
+                .singleElement()
+                .asString()
+                .contains("Sorted.LONGEST, which no longer exists", "@FormerNames");
+        assertThat(project(
+                                BUILD,
+                                sorted,
+                                renamed.andThen(
+                                        each -> each.replace("static final", "@FormerNames(\"LONGEST\") static final")))
+                        .run("com.acme.Main"))
+                .containsExactly("2");
     }
 
     /** Builds a program that takes one step in each case, prints its data or its failure, and halts. */

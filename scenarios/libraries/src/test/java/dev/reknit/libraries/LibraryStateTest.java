@@ -24,7 +24,9 @@ class LibraryStateTest {
         String newer = System.getProperty("reknit.libraries.newer", "");
         boolean hasNewer = Files.exists(Path.of(newer, "bin", "java"));
 
-        assertThat(program.problems()).allMatch(each -> each.contains("inherits com.acme.Holdings.change"));
+        assertThat(program.problems())
+                .allMatch(each -> each.contains("inherits com.acme.Holdings.change")
+                        || each.matches(".*org.shelves.*transient fields are state.*"));
         // By default, the agent takes one step before a kill and one after it.
         boolean full = way == Program.Way.BUILD || Boolean.getBoolean("reknit.slow");
         if (full) {

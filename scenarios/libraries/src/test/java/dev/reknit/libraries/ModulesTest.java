@@ -3,6 +3,7 @@ package dev.reknit.libraries;
 import static dev.reknit.libraries.Program.Way.AGENT;
 import static dev.reknit.libraries.Program.Way.BUILD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.libraries.Program.Way;
 import dev.reknit.runtime.journal.records.JournalRecord;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Projects whose domain classes are in a module of their own. Each run ends with a halt. */
+/** Projects whose domain classes are in a module of their own. Runs end with a halt. */
 @Tag("integration")
 class ModulesTest {
     private static final String MAIN = "com.acme.app.Shop";
@@ -139,10 +140,15 @@ class ModulesTest {
                             @Ephemeral Thread worker = Thread.currentThread();
                             @AfterRecovery private void resume() { System.out.println("resumed " + worker); }
                         }""");
-        Project project = new Project(way, folder).module(order).module(SHOP);
+        // The agent logs in the background, so only an orderly exit is certain to show its warnings.
+        Project project =
+                new Project(way, folder).module(order).module(SHOP.replace("Runtime.getRuntime().halt(0);", ""));
 
-        assertThat(project.problems()).isEmpty();
         assertThat(project.run(MAIN)).containsExactly(FIRST);
+        assertThat(way == BUILD ? project.problems().toString() : project.log())
+                .contains(
+                        "transient fields are state (paid)",
+                        way == BUILD ? "state = true" : "state=com.acme.domain.Order");
         assertThat(project.run(MAIN))
                 .containsExactly("resumed null", "{0=true [3 of 0, 1 of 0, 1 of 0], 1=false [1 of 1]}");
     }
@@ -153,7 +159,9 @@ class ModulesTest {
                 "private final Object lock = new Object();",
                 "private final transient java.util.concurrent.locks.Lock lock = new java.util.concurrent.locks.ReentrantLock();",
                 "private final Set<String> tags = new TreeSet<>(Comparator.comparingInt(String::length));",
-                "@Checkpointed public void touch() { id++; }"
+                "@Checkpointed public void touch() { id++; }",
+                "@Ephemeral private final transient Map<String, String> cache = new HashMap<>();",
+                "private final java.time.Clock clock = java.time.Clock.tickSeconds(java.time.ZoneOffset.UTC);"
             })
     void classThatNeedsWeaving_failsTheBuildUntilItsModuleIsState(String member) throws Exception {
         String order = ORDER.replace("private boolean paid;", "private boolean paid; " + member);
@@ -167,6 +175,244 @@ class ModulesTest {
         assertThat(advised.run(MAIN)).containsExactly(FIRST);
         assertThat(new Project(AGENT, folder).module(order).module(SHOP).run(MAIN))
                 .containsExactly(SECOND);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyWayOfChangingAnUnwovenObject_isSavedAndRolledBack(Way way) throws Exception {
+        String cart = """
+                package com.acme.domain;
+                public class Cart {
+                    public interface Price { int cents(); }
+                    public record Note(List<String> lines) { }
+                    public int open;
+                    public final int[] slots = new int[1];
+                    public final Note note = new Note(new ArrayList<>());
+                    public final Set<Cart> linked = new HashSet<>();
+                    public Price price;
+                    private final List<Integer> items = new ArrayList<>();
+                    private int hidden;
+                    public List<Integer> items() { return items; }
+                    public void bump() { hidden++; }
+                    public static void bump(Cart cart) { cart.hidden += 10; }
+                    public Runnable later() { return () -> hidden += 100; }
+                    public String toString() {
+                        return open + " " + slots[0] + " " + note + " " + items + " " + hidden + " "
+                                + (price == null ? 0 : price.cents()) + " " + linked.contains(this);
+                    }
+                }
+                """;
+        String fixed =
+                "package org.prices; public class Fixed implements com.acme.domain.Cart.Price { int cents = 7; public int cents() { return cents; } }";
+        String shop = """
+                package com.acme.app;
+                import com.acme.domain.Cart;
+                @Checkpointed
+                public class Shop {
+                    private final Map<Integer, Cart> carts = new HashMap<>();
+                    @Journaled void fill() { for (int i = 0; i < 3; i++) { carts.putIfAbsent(i, new Cart()); } }
+                    @Journaled void change(int how, Cart given, boolean fails) {
+                        switch (how) {
+                            case 0 -> carts.get(0).open++;
+                            case 1 -> carts.get(0).slots[0]++;
+                            case 2 -> carts.get(0).note.lines().add("a");
+                            case 3 -> carts.get(0).items().add(1);
+                            case 4 -> carts.values().forEach(each -> each.bump());
+                            case 5 -> carts.values().stream().limit(1).forEach(each -> Cart.bump(each));
+                            case 6 -> carts.get(0).later().run();
+                            case 7 -> carts.get(0).price = new org.prices.Fixed();
+                            case 8 -> given.linked.add(given);
+                            default -> given.open += 10;
+                        }
+                        if (fails) { throw new ArithmeticException(); }
+                    }
+                    public static void main(String[] arguments) {
+                        Shop shop = new Shop();
+                        shop.fill();
+                        System.out.println(shop.carts.get(0));
+                        for (int how = 0; how < 10; how++) {
+                            try { shop.change(how, shop.carts.get(0), true); } catch (ArithmeticException expected) { }
+                            shop.change(how, shop.carts.get(0), false);
+                        }
+                        System.out.println(shop.carts.get(0));
+                        Runtime.getRuntime().halt(0);
+                    }
+                }
+                """;
+        Project project = new Project(way, folder).module(cart, fixed).module(shop);
+        String changed = "11 1 Note[lines=[a]] [1] 111 7 true";
+
+        assertThat(project.problems()).isEmpty();
+        assertThat(project.run(MAIN)).endsWith(changed);
+        assertThat(project.run(MAIN)).startsWith(changed);
+        assertThat(project.log()).doesNotContain("WARN");
+    }
+
+    @Test
+    void renamedFieldOfAnUnwovenClass_isRejectedUntilItHasItsFormerName() throws Exception {
+        String renamed = ORDER.replace("paid", "settled");
+        new Project(BUILD, folder).module(ORDER).module(SHOP).run(MAIN);
+
+        assertThatThrownBy(() ->
+                        new Project(BUILD, folder).module(renamed).module(SHOP).run(MAIN))
+                .hasMessageContainingAll("StateRecoveryException", "paid", "@FormerNames");
+
+        String advised = renamed.replace("private boolean", "@FormerNames(\"paid\") private boolean")
+                .replace("settled = true;", "");
+        assertThat(new Project(BUILD, folder).module(advised).module(SHOP).run(MAIN))
+                .containsExactly(SECOND);
+    }
+
+    @Test
+    void transientFieldsOfAClassThatWasWoven_areReportedUntilItIsWovenAgain() throws Exception {
+        String order = ORDER.replace(
+                        "private boolean paid;",
+                        "private boolean paid; private final transient List<String> log = new ArrayList<>();")
+                .replace("return paid + ", "return (log == null) + \" \" + paid + ");
+        new Project(AGENT, folder).module(true, order).module(SHOP).run(MAIN);
+        String reading = SHOP.replace(
+                "int id = shop.orders.size();",
+                "int id = 0; System.out.println(shop.orders); Runtime.getRuntime().halt(0);");
+
+        Project unwoven = new Project(AGENT, folder).module(order).module(reading);
+        unwoven.run(MAIN);
+        assertThat(unwoven.log()).contains("RECOVERY_FIELDS_UNSET", "fields=log", "set state");
+
+        Project advised = new Project(AGENT, folder).module(true, order).module(reading);
+        assertThat(advised.run(MAIN)).containsExactly("{0=false true [2 of 0, 1 of 0]}");
+        assertThat(advised.log()).doesNotContain("WARN");
+    }
+
+    @Test
+    void transientHelperOfAnUnwovenClass_isReportedUntilItIsEphemeral() throws Exception {
+        String order = ORDER.replace(
+                        "private boolean paid;", "private boolean paid; transient java.text.DecimalFormat format;")
+                .replace("paid = true;", "paid = true; format = new java.text.DecimalFormat();");
+        assertThat(new Project(BUILD, folder).module(order).module(SHOP).problems())
+                .singleElement()
+                .asString()
+                .contains("WARNING", "mark them @Ephemeral");
+
+        Project advised = new Project(BUILD, folder)
+                .module(order.replace("transient", "@Ephemeral transient"))
+                .module(SHOP);
+        assertThat(advised.problems()).isEmpty();
+        assertThat(advised.run(MAIN)).containsExactly(FIRST);
+        assertThat(advised.run(MAIN)).containsExactly(SECOND);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void fieldsOfABaseEntity_areSavedWithItsSubclasses(Way way) throws Exception {
+        String entity =
+                "package com.acme.domain; public abstract class Entity { protected long id; final Object lock = null; }";
+        String order = """
+                package com.acme.domain;
+                public class Order extends Entity implements java.io.Serializable {
+                    public Order(int id) { this.id = id + 7; }
+                    public void pay() { id += 100; }
+                    private void readObject(java.io.ObjectInputStream in) throws Exception { in.defaultReadObject(); }
+                    public String toString() { return "" + id; }
+                }
+                """;
+        Project byForm =
+                new Project(way, folder.resolve("form")).module(entity, order).module(SHOP);
+        Project inApplication = new Project(way, folder.resolve("application"))
+                .module(entity)
+                .module(
+                        order.replace("domain;", "app;")
+                                .replace("Entity implements java.io.Serializable", "com.acme.domain.Entity"),
+                        SHOP.replace("import com.acme.domain.Order;", ""));
+
+        for (Project each : List.of(byForm, inApplication)) {
+            assertThat(each.problems()).isEmpty();
+            assertThat(each.run(MAIN)).containsExactly("{0=107}");
+            assertThat(each.run(MAIN)).containsExactly("{0=207, 1=8}");
+        }
+    }
+
+    @Test
+    void transientListeners_areNotSavedUnderTheAgent() throws Exception {
+        String order = ORDER.replace(
+                        "private boolean paid;",
+                        "private boolean paid; private transient List<Runnable> listeners = new ArrayList<>();")
+                .replace("paid = true;", "paid = true; listeners.add(() -> { });");
+        Project project = new Project(AGENT, folder).module(order).module(SHOP);
+
+        assertThat(project.run(MAIN)).containsExactly(FIRST);
+        assertThat(project.run(MAIN)).containsExactly(SECOND);
+    }
+
+    @Test
+    void fieldsOfASerializedForm_areMovedRenamedOrReported() throws Exception {
+        String order = """
+                package com.acme.domain;
+                public class Order extends Item {
+                    int price, qty, fax;
+                    public Order(int id) { }
+                    public void pay() { price++; qty++; }
+                    private void readObject(java.io.ObjectInputStream in) throws Exception { in.defaultReadObject(); }
+                    public String toString() { return price + " " + qty; }
+                }
+                class Item implements java.io.Serializable { }
+                """;
+        new Project(BUILD, folder).module(order).module(SHOP).run(MAIN);
+        String changed = order.replace("int price, qty, fax;", "@FormerNames(\"q\" + \"ty\") int qty;")
+                .replace("qty", "stock")
+                .replace("Serializable { }", "Serializable { int price; }");
+        Project next = new Project(BUILD, folder).module(changed).module(SHOP);
+
+        assertThat(next.run(MAIN)).containsExactly("{0=2 2, 1=0 0}");
+        assertThat(next.log().lines().filter(each -> each.contains("WARN")))
+                .singleElement()
+                .asString()
+                .contains("RECOVERY_FORM_FIELD_DROPPED", "field=fax");
+    }
+
+    @Test
+    void finalFieldsOfAnUnwovenClass_areReportedIfTheyDifferOrAreUnset() throws Exception {
+        String order = ORDER.replace(
+                "private boolean paid;", "private boolean paid; private final long drawn = System.nanoTime();");
+        String shop = SHOP.replace("@Journaled void add", "final Order first = new Order(9); @Journaled void add");
+        new Project(BUILD, folder).module(order).module(shop).run(MAIN);
+        Project next = new Project(BUILD, folder)
+                .module(order.replace(
+                        "private boolean paid;", "private boolean paid; final List<String> tags = new ArrayList<>();"))
+                .module(shop.replace("int id = shop", "Runtime.getRuntime().halt(0); int id = shop"));
+
+        assertThatThrownBy(() -> next.run(MAIN)).hasMessageContaining("Order.drawn");
+        assertThat(next.log()).contains("RECOVERY_FIELDS_UNSET", "fields=tags");
+    }
+
+    @Test
+    void annotationsOfAClassWithASerializedForm_failTheBuild_andWorkUnderTheAgent() throws Exception {
+        String order = ORDER.replace(
+                "extends Entity {",
+                "extends Entity implements java.io.Serializable { private Object readResolve() { return this; }"
+                        + " @AfterRecovery private void resume() { System.out.println(\"resumed\"); }");
+        assertThat(new Project(BUILD, folder).module(order).module(SHOP).problems())
+                .singleElement()
+                .asString()
+                .contains("ERROR", "ignores @Ephemeral and @AfterRecovery", "state = true");
+
+        assertThat(new Project(BUILD, folder).module(true, order).module(SHOP).run(MAIN))
+                .containsExactly(FIRST);
+        assertThat(new Project(AGENT, folder).module(order).module(SHOP).run(MAIN))
+                .containsExactly("resumed", SECOND);
+    }
+
+    @Test
+    void transientFieldsThatRollbackRestores_areReportedUntilTheModuleIsState() throws Exception {
+        String order = ORDER.replace("private boolean paid;", "private transient boolean paid;");
+        String till =
+                "package com.acme.app; class Till { com.acme.domain.Order order; @Checkpointed void pay() { order.pay(); } }";
+
+        assertThat(new Project(BUILD, folder).module(order).module(till).problems())
+                .singleElement()
+                .asString()
+                .contains("WARNING", "transient fields are state (paid)", "state = true");
+        assertThat(new Project(BUILD, folder).module(true, order).module(till).problems())
+                .isEmpty();
     }
 
     @Test

@@ -33,6 +33,7 @@ import javax.tools.ToolProvider;
 final class Project {
     private static final Pattern HEAD =
             Pattern.compile("(?s)package ([\\w.]+);(.*?(?:^|\\s)(?:class|interface) (\\w+) [{ie<].*)");
+    private static final String CODECS = "META-INF/services/dev.reknit.runtime.encoding.StateCodec";
     private static final String IMPORTS = "import dev.reknit.*; import java.util.*; import java.util.concurrent.*;"
             + " import java.util.concurrent.atomic.*;";
     private static final List<Path> LIBRARIES = Stream.of(
@@ -46,11 +47,18 @@ final class Project {
     private final List<Path> modules = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> declared = new ArrayList<>();
+    private String codecs = "";
     private String log = "";
 
     Project(Way way, Path folder) throws IOException {
         this.way = way;
         this.folder = Files.createDirectories(folder);
+    }
+
+    /** Registers a codec of the next module as a service. */
+    Project codec(String name) {
+        codecs += name + "\n";
+        return this;
     }
 
     /** Adds a module that depends on all earlier ones. Each source is one file, and needs no common imports. */
@@ -80,9 +88,17 @@ final class Project {
         for (Path each : Program.files(classes)) {
             files.put(classes.relativize(each).toString().replace(File.separatorChar, '/'), Files.readAllBytes(each));
         }
+        if (!codecs.isEmpty()) {
+            Files.createDirectories(classes.resolve(CODECS).getParent());
+            Files.writeString(classes.resolve(CODECS), codecs);
+        }
         if (way == Way.BUILD) {
             files.putAll(weave(files, classes, isState));
         }
+        if (!codecs.isEmpty()) {
+            files.put(CODECS, Files.readAllBytes(classes.resolve(CODECS)));
+        }
+        codecs = "";
         modules.add(pack(files, root.resolve("module.jar")));
         return this;
     }

@@ -53,10 +53,12 @@ public record WovenProject(
                 + (woven.fields() > 0 ? " and " + count(woven.fields(), "field", "fields") : "");
         return "Reknit: "
                 + (woven.classes() == 0
-                        ? "nothing new to weave"
+                        ? (names.isEmpty() ? "nothing new to weave" : classes(names.size()) + " woven as state")
                         : members + " in " + classes(woven.classes()) + " woven")
                 + ", " + classes(read) + " looked at"
-                + (guarded.size() == woven.classes() ? "" : ", " + classes(guarded.size()) + " guarded in all");
+                + (guarded.size() == (woven.classes() == 0 ? names.size() : woven.classes())
+                        ? ""
+                        : ", " + classes(guarded.size()) + " guarded in all");
     }
 
     static String classes(long number) {

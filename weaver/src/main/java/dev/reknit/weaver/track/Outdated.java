@@ -2,6 +2,7 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.weaver.check.Problem.Severity;
+import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -77,16 +78,14 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 continue;
             }
             String failure = UnwovenClasses.failure(part, index);
+            Origin origin = index.origin(part.name());
+            List<String> transients =
+                    origin.kind() == Origin.Kind.DEPENDENCY ? List.of() : UnwovenClasses.savedTransients(part, index);
             if (failure != null) {
                 found.add(failure("has state of type " + each + ", which is not woven, and " + failure
-                        + "; provide a StateCodec for it"
-                        + (isOfModule(part) ? ", or " + UnwovenClasses.WEAVE_MODULE : "")));
-            } else if (isOfModule(part) && UnwovenClasses.differsUnderAgent(part, index)) {
-                found.add(new Failure(
-                        Severity.WARNING,
-                        "has state of type " + each
-                                + ", which is not woven, so its transient fields are saved, although they seem to hold no data; mark them @Ephemeral, or "
-                                + UnwovenClasses.WEAVE_MODULE));
+                        + "; provide a StateCodec for it" + orWeave(part)));
+            } else if (!transients.isEmpty()) {
+                found.add(warning(part, transients));
             }
         }
         return found.isEmpty()
@@ -96,8 +95,38 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 : found;
     }
 
-    private boolean isOfModule(ClassModel part) {
-        return index.origin(part.name()).kind() == Origin.Kind.MODULE;
+    /** Returns the warnings about the project's unwoven classes in a state that is only rolled back. */
+    List<Failure> rolledBack() {
+        List<Failure> found = new ArrayList<>();
+        for (String each : StateTypes.of(type, index).exposed()) {
+            ClassModel part = index.find(each).orElse(null);
+            List<String> transients = part == null ? List.of() : UnwovenClasses.savedTransients(part, index);
+            Origin origin = transients.isEmpty() ? Origin.OWN : index.origin(each);
+            if (part != null
+                    && (origin.kind() == Origin.Kind.MODULE || origin.kind() == Origin.Kind.FOLDER)
+                    && library.test(each)) {
+                found.add(warning(part, transients));
+            }
+        }
+        return found;
+    }
+
+    private Failure warning(ClassModel part, List<String> transients) {
+        return new Failure(
+                Severity.WARNING,
+                "has state of type " + part.binaryName() + ", which is not woven, so its transient fields are state ("
+                        + String.join(", ", transients)
+                        + "); remove transient if they hold data, or else mark them @Ephemeral" + orWeave(part));
+    }
+
+    /** Returns the further remedy of weaving a class, or the superclass that keeps it unwoven. */
+    private String orWeave(ClassModel part) {
+        return switch (index.origin(part.name()).kind()) {
+            case DEPENDENCY -> "";
+            case MODULE -> ", or " + UnwovenClasses.WEAVE_MODULE;
+            case OWN -> ", or weave its superclass; set state = true for the plugin in its module";
+            case FOLDER, JAR, BUNDLE -> ", or weave it; add the agent option state=" + part.binaryName();
+        };
     }
 
     private boolean isUnsaved(ClassModel part) {

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
 import dev.reknit.weaver.model.ClassIndex;
@@ -95,9 +96,8 @@ final class Saving {
             TrackingDecisions.Plans plans,
             TrackingDecisions.Scope scope,
             boolean logsEffects) {
-        Predicate<String> passed = each -> scope.covers(each)
-                && decisions.hasPassed(each)
-                && !types.libraries().contains(each);
+        Predicate<String> library = each -> types.libraries().contains(each) || extendsUnwovenState(each);
+        Predicate<String> passed = each -> scope.covers(each) && decisions.hasPassed(each) && !library.test(each);
 
         SavedClass known = nest == null ? null : nest.saved().get(type.name());
         List<MethodModel> methods = new ArrayList<>(Roots.withArguments(plans.checkpointed(type, classFile)));
@@ -105,13 +105,22 @@ final class Saving {
             methods.removeIf(Roots::isJournaledWithoutArguments);
         }
         boolean isWovenNow = known != null && known.classes() != null;
-        Outdated outdated = new Outdated(index, type, passed, types.libraries()::contains);
+        Outdated outdated = new Outdated(index, type, passed, library);
         List<TrackingDecisions.Failure> found =
                 outdated.find(isWovenNow, AllowedClasses.of(type, methods, index, subtypes));
         if (isWovenNow && logsEffects) {
             found.addAll(outdated.unwoven(AllowedClasses.exposed(type, methods, index, subtypes)));
         }
         return found;
+    }
+
+    /** Returns whether a class stays unwoven because it inherits fields from a class that cannot be woven here. */
+    private boolean extendsUnwovenState(String name) {
+        return decisions.hasPassed(name)
+                && index.find(name).map(index::withSuperclasses).orElse(List.of()).stream()
+                        .anyMatch(each -> index.origin(each.name()).isOutOfReach()
+                                && !Names.isSaveable(each)
+                                && each.fields().stream().anyMatch(State::has));
     }
 
     /** Makes the arguments and results of the workflows and steps of a class saveable. */

@@ -311,6 +311,13 @@ public final class TrackingDecisions {
         return saving.outdated(type, classFile, nest, plans, scope, logsEffects);
     }
 
+    /** Returns the warnings about unwoven classes in the state of a class that has checkpointed methods, but is not durable. */
+    public List<Failure> unwoven(ClassModel type, byte[] classFile, Plans plans) {
+        return plans.checkpointed(type, classFile).isEmpty()
+                ? List.of()
+                : new Outdated(index, type, any -> false, types.libraries()::contains).rolledBack();
+    }
+
     /**
      * Schedules the {@link Helpers} of a durable class for rewriting, and returns warnings for those that cannot be
      * rewritten.

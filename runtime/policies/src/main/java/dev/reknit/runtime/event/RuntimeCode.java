@@ -64,6 +64,18 @@ public enum RuntimeCode implements Condition {
     REPLICA_CALL_NOT_REPLICATED(
             "redundancy", WARN, "call runs on the primary only, standbys copy the state", "reason", ""),
     REPLICA_LOAD_FAILED("redundancy", WARN, "standby could not load the state", "replica failure", ""),
+    RECOVERY_FORM_FIELD_DROPPED(
+            "recovery",
+            WARN,
+            "serialized form has a field that its class no longer has; the value is dropped",
+            "class field",
+            "if it was renamed, add @FormerNames before the object changes"),
+    RECOVERY_FIELDS_UNSET(
+            "recovery",
+            WARN,
+            "unwoven class has final or transient fields that were not saved, and stay unset",
+            "class fields",
+            "set state for its module in the plugin or the agent, or set the fields in an @AfterRecovery method"),
     APPLICATION_NOTICE("extension", WARN, "notice published by the application", "", ""),
     LISTENER_FAILED("runtime", WARN, "event listener failed", "listener failure", ""),
     SERVICE_PROVIDER_SKIPPED("runtime", WARN, "service provider could not be loaded", "service failure", ""),

@@ -29,6 +29,7 @@ public enum WeaveCode implements Condition {
     STATE_CONSTANT_COPIED("constant is recovered as a copy"),
     STATE_CONSTANT_MUTABLE("changes to a constant are not saved"),
     STATE_TRANSIENT_UNSET("transient fields are unset after recovery"),
+    STATE_CLASS_UNWOVEN("class of the state is not woven"),
     JOURNAL_LOGS_CALLS("durable class logs calls instead of effects");
 
     @SuppressWarnings(

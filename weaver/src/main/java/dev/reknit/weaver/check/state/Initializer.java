@@ -19,6 +19,14 @@ public record Initializer(List<Instruction> code) {
         return 2 * code.size();
     }
 
+    /** Returns whether the expression derives a clock from another, which only the name of its field can save. */
+    boolean derivesClock() {
+        return code.size() > 1
+                && code.get(code.size() - 2).operand() instanceof Member call
+                && (call.owner().equals("java/time/Clock") || call.owner().equals("java/time/InstantSource"))
+                && (call.name().equals("offset") || call.name().startsWith("tick"));
+    }
+
     /** Returns whether the expression is {@code new Object()}. */
     boolean createsPlainObject() {
         return code.size() == 4 && code.get(0).equals(new Instruction(Opcodes.NEW, "java/lang/Object"));

@@ -406,7 +406,7 @@ public final class StateWalk {
         (step.above() ? inherited : declared).add(use.name());
         expose(step, type);
         boolean byForm = isSavedByForm(type);
-        boolean isLibrary = application != null && !application.has(type.name()) && !step.above();
+        boolean isLibrary = application != null && !application.has(type.name());
         for (FieldModel field : type.fields()) {
             if (State.has(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);

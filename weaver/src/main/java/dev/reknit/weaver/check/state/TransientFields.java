@@ -5,6 +5,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.Application;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -37,7 +38,20 @@ public final class TransientFields {
                         .toList();
         for (ClassModel each : types) {
             Subject part = new Subject(each, null, null, durable.annotation(), durable.index());
+            Set<String> serialized = application.weaves(each) && !DurableCheck.isDurable(part)
+                    ? serialized(each, durable.index())
+                    : Set.of();
+            if (!serialized.isEmpty()) {
+                problems.warning(
+                        WeaveCode.STATE_TRANSIENT_UNSET,
+                        durable,
+                        "may refer to a " + each.binaryName()
+                                + ", which is woven, so its serialized form is not used, and the transient fields of that form are lost ("
+                                + String.join(", ", serialized)
+                                + "); remove transient, or exclude the class from weaving");
+            }
             Set<String> unset = unset(part, application);
+            unset.removeAll(serialized);
             if (!unset.isEmpty() && !DurableCheck.isDurable(part) && isRecreated(each, durable.type(), types)) {
                 problems.warning(
                         WeaveCode.STATE_TRANSIENT_UNSET,
@@ -49,6 +63,26 @@ public final class TransientFields {
                                 + " if null or 0 will do");
             }
         }
+    }
+
+    /** Returns the transient fields that a class writes to its serialized form, unless it can rebuild them after recovery. */
+    private static Set<String> serialized(ClassModel type, ClassIndex index) {
+        Set<String> fields = new TreeSet<>();
+        for (MethodModel each : type.methods()) {
+            if (each.annotation(AFTER_RECOVERY).isPresent()) {
+                return Set.of();
+            }
+            if (each.name().equals("writeObject") || each.name().equals("writeExternal")) {
+                new CodeUses(index)
+                        .of(new Use(false, type.name(), each.name(), each.descriptor())).stream()
+                                .filter(use -> use.isField() && use.owner().equals(type.name()))
+                                .flatMap(use -> type.field(use.name()).stream())
+                                .filter(field -> field.isTransient()
+                                        && field.annotation(State.EPHEMERAL).isEmpty())
+                                .forEach(field -> fields.add(field.name()));
+            }
+        }
+        return fields;
     }
 
     /**
@@ -71,7 +105,7 @@ public final class TransientFields {
                             : TransientInitializers.of(type, part.index()).keySet());
             for (MethodModel method : type.methods()) {
                 if (method.annotation(AFTER_RECOVERY).isPresent()) {
-                    return Set.of();
+                    return new TreeSet<>();
                 }
                 if (method.name().equals("<init>") && type.fields().stream().anyMatch(FieldModel::isTransient)) {
                     Set<String> into = method.descriptor().equals(FOR_RECOVERY) ? initialized : written;

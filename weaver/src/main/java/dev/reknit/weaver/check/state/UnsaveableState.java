@@ -61,7 +61,7 @@ public final class UnsaveableState extends MethodVisitor {
         return found;
     }
 
-    /** Returns the fields whose initializer creates a lock object, or a lambda that only a woven class can name. */
+    /** Returns the fields whose initializer creates a lock object, or a lambda or clock that only a woven class can name. */
     static Set<String> namedByWeaving(ClassModel type, ClassIndex index) {
         Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
         Set<String> named = new TreeSet<>();
@@ -71,7 +71,7 @@ public final class UnsaveableState extends MethodVisitor {
                 each -> each.startsWith("<init>") ? new UnsaveableState(type, named, any -> false) : null);
         named.removeAll(fieldsOf(type, false, index));
         initializers.forEach((field, initializer) -> {
-            if (initializer.createsPlainObject()) {
+            if (initializer.createsPlainObject() || initializer.derivesClock()) {
                 named.add(field);
             }
         });

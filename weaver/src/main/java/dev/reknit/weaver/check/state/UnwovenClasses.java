@@ -37,11 +37,18 @@ public final class UnwovenClasses {
     private static final Pattern HELPERS = Pattern.compile(
             "Ljava/(text/\\w+|util/function/\\w+|lang/(Class|Runnable|Thread|reflect/\\w+)|security/MessageDigest);");
 
+    /** Matches the signatures of collections of callbacks. */
+    private static final Pattern LISTENERS =
+            Pattern.compile("Ljava/util/[\\w/]+<Ljava/(lang/Runnable|util/function/\\w+)[;<].*");
+
     private UnwovenClasses() {}
 
     /** Returns whether the agent weaves a class from another jar or folder. */
     public static boolean needWeaving(ClassModel type, ClassIndex index) {
-        byte[] classFile = SerialForms.isDefined(type, index) ? null : index.read(type.name());
+        if (SerialForms.isDefined(type, index)) {
+            return failure(type, index) != null;
+        }
+        byte[] classFile = index.read(type.name());
         return classFile != null
                 && (hasTransientService(type)
                         || new RawClassFile(classFile).hasTextBeginning(Marks.PACKAGE)
@@ -52,7 +59,13 @@ public final class UnwovenClasses {
     /** Returns why objects of an unwoven class cannot be saved or recovered, as a relative clause; null if they can. */
     public static @Nullable String failure(ClassModel type, ClassIndex index) {
         if (SerialForms.isDefined(type, index)) {
-            return null;
+            boolean isAnnotated = type.fields().stream()
+                            .anyMatch(each -> !each.isTransient()
+                                    && each.annotation(State.EPHEMERAL).isPresent())
+                    || type.methods().stream()
+                            .anyMatch(each -> each.annotation(TransientFields.AFTER_RECOVERY)
+                                    .isPresent());
+            return isAnnotated ? "whose serialized form ignores @Ephemeral and @AfterRecovery" : null;
         }
         if (needInitializers(type, index)) {
             return "whose transient fields recovery would neither restore nor initialize";
@@ -66,13 +79,13 @@ public final class UnwovenClasses {
                     && type.field(each.getKey())
                             .filter(UnwovenClasses::isUnsaveable)
                             .isPresent()) {
-                return "whose transient field " + each.getKey() + " would be saved, and is not data";
+                return "whose transient field " + each.getKey() + " could be neither saved nor initialized";
             }
         }
         Set<String> named = UnsaveableState.namedByWeaving(type, index);
         return named.isEmpty()
                 ? null
-                : "whose constructor sets a comparator or lock object (" + String.join(", ", named) + ")";
+                : "whose constructor sets a comparator, clock or lock object (" + String.join(", ", named) + ")";
     }
 
     /** Returns whether objects of a class are saved or recovered differently if the class is not woven. */
@@ -84,13 +97,15 @@ public final class UnwovenClasses {
                         .anyMatch(FieldModel::isTransient);
     }
 
-    /** Returns whether an unwoven class saves transient fields that it would drop under the agent. */
-    public static boolean differsUnderAgent(ClassModel type, ClassIndex index) {
-        return !isSerializable(type, index)
-                && type.fields().stream()
-                        .anyMatch(each -> each.isTransient()
+    /** Returns the transient fields that an unwoven class saves, and that a woven one would not. */
+    public static List<String> savedTransients(ClassModel type, ClassIndex index) {
+        return isSerializable(type, index) || Application.isKnownLibrary(type.name())
+                ? List.of()
+                : type.fields().stream()
+                        .filter(each -> each.isTransient()
                                 && each.annotation(State.EPHEMERAL).isEmpty())
-                && needWeaving(type, index);
+                        .map(FieldModel::name)
+                        .toList();
     }
 
     /** Returns whether the transient fields that {@code level} declares are not saved in an object of a class. */
@@ -110,8 +125,9 @@ public final class UnwovenClasses {
     }
 
     private static boolean isUnsaveable(FieldModel field) {
-        return field.annotation(State.EPHEMERAL).isEmpty()
-                && (!State.isData(field) || HELPERS.matcher(field.descriptor()).matches());
+        return field.annotation(State.EPHEMERAL).isPresent()
+                || !State.isData(field)
+                || HELPERS.matcher(field.descriptor()).matches();
     }
 
     private static boolean isReset(Initializer initializer) {
@@ -136,7 +152,11 @@ public final class UnwovenClasses {
         for (ClassModel level : levels(type, index)) {
             for (FieldModel each : level.fields()) {
                 if ((each.access() & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_STATIC)) == Opcodes.ACC_TRANSIENT) {
-                    if (!HELPERS.matcher(each.descriptor()).matches() && !cachesHash(level, each, index)) {
+                    if (!HELPERS.matcher(each.descriptor()).matches()
+                            && !LISTENERS
+                                    .matcher(String.valueOf(each.signature()))
+                                    .matches()
+                            && !cachesHash(level, each, index)) {
                         return false;
                     }
                     found = true;

@@ -65,6 +65,21 @@ public enum BuiltIns {
         return null;
     }
 
+    /**
+     * Returns whether a codec takes precedence over the serializer of a class. That holds for the families that release
+     * 965233e2 lacked, for which applications have codecs.
+     */
+    public static boolean yieldsToCodec(Class<?> type) {
+        for (BuiltIns family : values()) {
+            if (family.compareTo(QUEUES) >= 0
+                    && family.initialized
+                    && family.serializers().containsKey(type)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns whether a class or interface of the JDK, or one of its subtypes, has a serializer. */
     public static boolean hasSubtype(Class<?> type) {
         if (of(type) != null) {

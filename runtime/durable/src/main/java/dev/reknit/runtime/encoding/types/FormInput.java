@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -14,10 +16,15 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Replays the recording of a {@link FormOutput} to one class of a library object. */
 final class FormInput extends ObjectInputStream {
+    /** The dropped fields that were reported. */
+    private static final Set<String> DROPPED = ConcurrentHashMap.newKeySet();
+
     private final Map<String, @Nullable Object> fields;
     private final Iterator<@Nullable Object> objects;
     private final DataInputStream data;
@@ -73,6 +80,27 @@ final class FormInput extends ObjectInputStream {
             if (fields.containsKey(each.getName())) {
                 Instances.set(each, target, fields.get(each.getName()));
             }
+        }
+        if (!LibraryTypes.isKnown(target.getClass())) {
+            fields.forEach((name, value) -> {
+                if (level.fields().stream().noneMatch(each -> each.getName().equals(name))) {
+                    setMoved(name, value);
+                }
+            });
+        }
+    }
+
+    /** Sets the field that was renamed or has moved within the hierarchy, or reports that there is none. */
+    private void setMoved(String name, @Nullable Object value) {
+        List<Field> successors = SerialClass.of(target.getClass()).levels().stream()
+                .flatMap(each -> each.fields().stream())
+                .filter(each -> each.getName().equals(name)
+                        || EnumSerializer.formerNames(each).contains(name))
+                .toList();
+        if (successors.size() == 1) {
+            Instances.set(successors.get(0), target, value);
+        } else if (DROPPED.add(level.name() + '.' + name)) {
+            Environment.current().publish(RuntimeCode.RECOVERY_FORM_FIELD_DROPPED.with(level.name(), name));
         }
     }
 

@@ -1,7 +1,10 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.jdk.BuiltIns;
+import dev.reknit.runtime.state.CapturableTypes;
 import java.io.Externalizable;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -13,12 +16,13 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a class that have a meaning in the Java Object Serialization Specification.
  *
- * @param levels the serializable classes of the hierarchy, the highest first; only the class itself if it is
+ * @param levels the classes of the hierarchy that are saved, the highest first; only the class itself if it is
  *     {@link Externalizable}
  * @param constructor creates an object as deserialization does; null if the class has no suitable constructor
  */
@@ -35,8 +39,10 @@ record SerialClass(
             List<Level> levels = isExternal
                     ? List.of(new Level(type.getName(), List.of(), null, null))
                     : FieldsSerializer.levels(type).stream()
-                            .filter(Serializable.class::isAssignableFrom)
-                            .map(Level::of)
+                            .map(each -> Serializable.class.isAssignableFrom(each)
+                                    ? Level.of(each)
+                                    : Level.above(each, type))
+                            .filter(Objects::nonNull)
                             .toList();
             return new SerialClass(
                     levels,
@@ -61,6 +67,37 @@ record SerialClass(
                             .toList(),
                     declared(type, "writeObject", ObjectOutputStream.class),
                     declared(type, "readObject", ObjectInputStream.class));
+        }
+
+        /**
+         * Returns a superclass that is not serializable, with its data. Serialization would drop that data, as it would the
+         * id of a base entity. Null if there is none, or if the class is replaced or belongs to a supported library.
+         */
+        static @Nullable Level above(Class<?> level, Class<?> type) {
+            if (LibraryTypes.isKnown(type) || inherited(type, "writeReplace") != null) {
+                return null;
+            }
+            List<Field> data =
+                    Instances.fieldsOf(level).stream().filter(Level::isData).toList();
+            return data.isEmpty() ? null : new Level(level.getName(), data, null, null);
+        }
+
+        /** Returns false for locks, loggers and the like, which the superclass's constructor creates again. */
+        private static boolean isData(Field field) {
+            Class<?> type = field.getType();
+            if (!Settling.isSaved(field) || (type == Object.class && Modifier.isFinal(field.getModifiers()))) {
+                return false;
+            }
+            if (type.isPrimitive() || type.isArray()) {
+                return true;
+            }
+            if (!StateTypes.isPlatform(type)) {
+                return CapturableTypes.isData(type);
+            }
+            return type.isInterface()
+                    ? CapturableTypes.verdict(type.getName()).kind() == CapturableTypes.Kind.UNKNOWN
+                            || BuiltIns.hasSubtype(type)
+                    : Serializers.canHoldSaved(type);
         }
     }
 

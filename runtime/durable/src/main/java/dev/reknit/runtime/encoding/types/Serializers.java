@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the serializer of a class. */
@@ -39,7 +40,7 @@ public final class Serializers {
     private static Serializer find(Class<?> type) {
         Serializer serializer = BuiltIns.of(type);
         if (serializer != null) {
-            return serializer;
+            return BuiltIns.yieldsToCodec(type) ? Objects.requireNonNullElse(Codecs.of(type), serializer) : serializer;
         }
         if (type == Monitor.class) {
             return Monitor.SERIALIZER;
