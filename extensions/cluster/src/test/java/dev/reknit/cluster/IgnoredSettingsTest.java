@@ -50,7 +50,9 @@ class IgnoredSettingsTest {
             delimiter = '|',
             value = {
                 "'' | a=1,b=2 | type",
+                "'' | '' | type",
                 "cluster | '' | members",
+                "cluster | a=1, | members",
                 "cluster | b=2 | members",
                 "cluster | a=1 |",
                 "folder | a=1,b=2 |"

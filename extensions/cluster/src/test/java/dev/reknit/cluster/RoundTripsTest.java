@@ -115,6 +115,17 @@ class RoundTripsTest {
         assertCost(() -> here.put("bolt", 1), 2, 2);
     }
 
+    /** During a rollout, the leader's version could return an object that the caller's cannot read. */
+    @Test
+    void callThatReturnsAnObject_isDecidedByItsOwnMember_inFourRoundTrips() throws Exception {
+        Stock there = on(leader);
+        Stock here = on(follower);
+
+        assertCost(() -> here.note("x"), 2, 2);
+
+        assertThat(there.notes()).hasSize(CALLS);
+    }
+
     @Test
     void callThatThrows_takesFourRoundTrips_andOnlyItsMemberReportsTheRollback() throws Exception {
         List<Stock> all = List.of(on(leader), on(follower), on(other));

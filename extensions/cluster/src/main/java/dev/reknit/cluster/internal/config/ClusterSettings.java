@@ -139,10 +139,14 @@ public record ClusterSettings(
         String type = settings.text("type", "");
         String self = settings.text(MEMBER, "");
         String prefix = "reknit.store." + settings.name() + ".";
-        if (type.isEmpty() && !settings.text(MEMBERS, "").isEmpty()) {
-            return prefix + "type";
+        String list = settings.text(MEMBERS, "").strip();
+        if (!type.equals(TYPE)) {
+            return type.isEmpty() && !(list.isEmpty() && self.isEmpty()) ? prefix + "type" : null;
         }
-        return type.equals(TYPE) && !self.isEmpty() && !members(settings).containsKey(self) ? prefix + MEMBERS : null;
+        // A list ends with a comma if its line lacks the backslash that would continue it.
+        boolean incomplete =
+                list.endsWith(",") || (!self.isEmpty() && !members(settings).containsKey(self));
+        return incomplete ? prefix + MEMBERS : null;
     }
 
     private static String voterAddress(StoreSettings settings, Map<String, String> members, String self) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A call in the log waits until its outcome is recorded, which is called a <i>decision</i> ({@link Decisions}).
  *   <li>The leader executes all waiting calls. It appends a proposal ({@code Trials}) with their results, a fingerprint
  *       of their effect, and the state if that is small. The member that submitted the first waiting call does so
- *       instead if the leader's instance is missing or busy, or gives that call no result for the log. If no proposal
+ *       instead if the leader's instance is missing or busy, or if that call returns no plain value. If no proposal
  *       arrives, another member makes one.
  *   <li>The first proposal in the log is the decision, and callers get its results. So a majority has the outcome on
  *       disk before a call returns.

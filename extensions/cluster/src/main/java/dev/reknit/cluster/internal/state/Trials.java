@@ -4,6 +4,7 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.cluster.internal.protocol.Command;
 import dev.reknit.cluster.internal.protocol.RecordedOutcome;
 import dev.reknit.cluster.internal.protocol.Wire;
+import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
@@ -58,8 +59,8 @@ public final class Trials {
      * The calls for which an outcome is needed.
      *
      * @param own the places of the calls that this process has submitted
-     * @param forOthers whether the proposal ends before another member's call that throws, or whose result does not fit
-     *     into the log. Its caller can get that outcome only from its own member, whose code may compute another one
+     * @param forOthers whether the proposal ends before another member's call that throws, or whose result is not a
+     *     plain value in the log. The caller's version of the application may not be able to represent that outcome
      * @param maxStateBytes the size of the largest state that the proposal includes; 0 to skip encoding the state
      */
     record Task(List<TimedCall> calls, Set<Long> own, boolean forOthers, int maxStateBytes) {}
@@ -94,7 +95,7 @@ public final class Trials {
             boolean own = task.own.contains(call.index());
             Outcome outcome = make(trial, call, own);
             Command.Decide.Result result = result(replica, call, outcome);
-            if (task.forOthers && !own && result.encoded().length == 0) {
+            if (task.forOthers && !own && (result.encoded().length == 0 || !isPlain(outcome.result()))) {
                 throw new Unexecutable(call.index(), null);
             }
             bytes += result.encoded().length;
@@ -114,6 +115,10 @@ public final class Trials {
                 fingerprint,
                 state.length <= maxStateBytes ? state : Wire.NOTHING);
         return new Proposal(new Command.Decide(replica.member(), outcome, results), outcomes, state.length);
+    }
+
+    private static boolean isPlain(@Nullable Object result) {
+        return result instanceof Character || (OrderedCalls.isValue(result) && !(result instanceof Enum<?>));
     }
 
     private static Command.Decide.Result result(Replica replica, TimedCall call, Outcome outcome) {
