@@ -392,7 +392,8 @@ final class RowTransaction implements VersionedStore.Transaction {
                 }
             }
         } catch (SQLException e) {
-            throw notCommitted(SqlAdvice.on(e), e);
+            // The rows of another commit can fail an insert before the counts of the updates are known.
+            throw notCommitted(SqlAdvice.isDuplicateKey(e) ? LOST_LOCKS : SqlAdvice.on(e), e);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.reknit.jdbc.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.Instance;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wallet;
@@ -10,6 +11,7 @@ import dev.reknit.jdbc.Warehouse;
 import dev.reknit.jdbc.Warehouse.Part;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.jdbc.woven.Depot;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -196,6 +198,23 @@ public class CatchUpTest {
         assertThat(one.warnings()).singleElement().asString().contains("SHARED_FIELD_NOT_RESET", "CachingWallet.notes");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"BYTES", "OBJECT_ARRAY", "COUNTER"})
+    void rejectedCommit_isNotReportedAsAChangeOutsideOfCalls(Part part) {
+        Warehouse here = one.warehouse("north");
+        change(one, part, 0);
+        assertThatThrownBy(() -> here.atomically(() -> {
+                    here.change(part, 1);
+                    here.change(Part.FIELD, 1);
+                    AtomicUnit.current().setRollbackOnly("the test rejects it");
+                }))
+                .isInstanceOf(RefusedCallException.class);
+        change(other, Part.FIELD, 2);
+
+        assertThat(here.contents()).isEqualTo(model.contents());
+        assertStoredStateIsTheModel();
+    }
+
     /** The lowest bits of the stamp stand for the type arguments of the writer's classes. */
     @Test
     void commitOfClassesWithOtherDeclarations_causesAReload() {
@@ -256,6 +275,20 @@ public class CatchUpTest {
             case 7, 8, 9, 10, 11, 12, 13, 14, 15, 16 ->
                 warehouse.atomically(() -> {
                     for (int i = random.nextInt(8); i >= 0; i--) {
+                        change(node, part(random), random.nextLong());
+                    }
+                });
+            case 17, 18, 19, 20, 21, 22, 23, 24 ->
+                assertThatThrownBy(() -> warehouse.atomically(() -> {
+                            warehouse.change(part(random), random.nextLong());
+                            warehouse.fail(part(random), random.nextLong());
+                        }))
+                        .isInstanceOf(ArithmeticException.class);
+            case 25, 26, 27, 28, 29 ->
+                warehouse.atomically(() -> {
+                    assertThatThrownBy(() -> warehouse.fail(part(random), random.nextLong()))
+                            .isInstanceOf(ArithmeticException.class);
+                    if (random.nextBoolean()) {
                         change(node, part(random), random.nextLong());
                     }
                 });

@@ -25,7 +25,7 @@ final class SharedCall implements Residence.Completion {
     private final List<Rows> stores = new ArrayList<>(1);
 
     /** An object and its condition at the time when the call locked it. */
-    private record Locked(SharedObject object, Image image, long writes, boolean hadUnlogged) {}
+    private record Locked(SharedObject object, Image image, long writes, boolean hadUnlogged, boolean hadPending) {}
 
     SharedCall(@Nullable AtomicUnit unit) {
         this.unit = unit;
@@ -119,7 +119,7 @@ final class SharedCall implements Residence.Completion {
         /** Adds an object that is up to date with its locked row. */
         void add(SharedObject object, Version version, Image image) {
             transaction.add(version, image);
-            objects.add(new Locked(object, image, image.writes(), object.hasUnlogged()));
+            objects.add(new Locked(object, image, image.writes(), object.hasUnlogged(), object.hasPending()));
         }
 
         /** Removes an object whose changes were rolled back, and whose row is no longer locked. */
@@ -199,7 +199,8 @@ final class SharedCall implements Residence.Completion {
                     if (!isCommitted
                             && (isSent
                                     || each.image.writes() != each.writes
-                                    || (each.object.hasUnlogged() && !each.hadUnlogged && unit == null))) {
+                                    || (each.object.hasUnlogged() && !each.hadUnlogged && unit == null)
+                                    || (each.object.hasPending() && !each.hadPending))) {
                         each.image.discard();
                     } else if (isCommitted && each.object.isRemovedByThisThread()) {
                         ObjectCopy copy = each.object.copy();

@@ -268,6 +268,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return copy.durable().unsaved().pending().hasUnlogged();
     }
 
+    /** Returns whether changes were collected for a record that was not written, as for a commit that was rejected. */
+    boolean hasPending() {
+        return copy.durable().unsaved().pending().mayHaveNewParts();
+    }
+
     /** Logs the changes that no journaled call has recorded, because another process may run the next call. */
     void logUnlogged() {
         if (hasUnlogged() && copy.findChanges(false)) {
