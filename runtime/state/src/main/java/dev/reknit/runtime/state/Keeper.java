@@ -264,9 +264,18 @@ public abstract class Keeper {
                     mark = (mark & FLAGS) | bound(object, Sharers.claim(object, heir));
                     isShared = Sharers.remove(object, heir);
                 }
-                object.reknit$mark(isShared ? mark : mark & ~SHARED);
+                object.reknit$mark(isShared ? mark : unshared(object, mark));
             }
         }
+    }
+
+    /**
+     * Returns the mark for an object that has lost its last sharer. If its owner is gone, too, the object is no longer
+     * watched: it had moved on to a sharer, so a write to it is no lost change of that owner.
+     */
+    private static long unshared(Marked object, long mark) {
+        boolean isAbandoned = (mark & SHARED) != 0 && find(keeper(bound(object, mark))) == null;
+        return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
     /** Returns whether an object may have sharers. */
@@ -284,7 +293,7 @@ public abstract class Keeper {
         synchronized (lock(marked)) {
             List<Keeper> open = Sharers.of(marked);
             if (open.isEmpty()) {
-                marked.reknit$mark(marked.reknit$mark() & ~SHARED);
+                marked.reknit$mark(unshared(marked, marked.reknit$mark()));
             }
             return open;
         }

@@ -26,6 +26,7 @@ class PartsAfterReleaseTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
     static final class Line {
+        private final StringBuilder note = new StringBuilder();
         private int count;
     }
 
@@ -43,6 +44,11 @@ class PartsAfterReleaseTest {
         Line take() {
             return lines.remove(0);
         }
+
+        @Journaled
+        void put(Line line) {
+            lines.add(line);
+        }
     }
 
     @Checkpointed(name = "orders")
@@ -53,6 +59,11 @@ class PartsAfterReleaseTest {
         void checkOut(Cart cart) {
             lines.addAll(cart.lines);
             cart.lines.clear();
+        }
+
+        @Journaled
+        Line take() {
+            return lines.remove(0);
         }
 
         @Journaled
@@ -100,6 +111,28 @@ class PartsAfterReleaseTest {
             second.count++;
 
             assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void partThatHasReturnedAndLeft_isChangedWithoutAWarning_afterItsLastOwnerIsCollected() {
+        try (World world = new World(disk)) {
+            Cart cart = new Cart();
+            Orders orders = new Orders();
+            Line line = cart.add();
+            orders.checkOut(cart);
+            cart.put(orders.take());
+            WeakReference<Object> keeper = new WeakReference<>(
+                    DurableObject.of(orders).unsaved().table().keeper());
+            Checkpoints.checkpoint(orders);
+            orders = null;
+            Garbage.awaitCollected(keeper);
+            cart.take();
+            Checkpoints.release(cart);
+            line.count += line.note.length() + 1;
+
+            assertThat(world.events(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
         }
     }
 
