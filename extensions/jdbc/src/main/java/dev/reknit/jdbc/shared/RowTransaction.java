@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -362,7 +363,7 @@ final class RowTransaction implements VersionedStore.Transaction {
                         Sql.first(connection, SELECT_VERSION, RowTransaction::version, locked.id()),
                         RowVersion.ABSENT)));
         if (!now.hasSameState(locked)) {
-            throw notCommitted(LOST_LOCKS, null);
+            throw lostLocks(null);
         }
     }
 
@@ -388,7 +389,7 @@ final class RowTransaction implements VersionedStore.Transaction {
                     statements().with(outer.withWrites()).run(connection, database.dialect(), outer::qualify));
             for (int i = 0; i < entries.stream().filter(this::updatesRow).count(); i++) {
                 if (counts[i] != 1) {
-                    throw notCommitted(LOST_LOCKS, null);
+                    throw lostLocks(null);
                 }
             }
         } catch (SQLException e) {
@@ -687,6 +688,11 @@ final class RowTransaction implements VersionedStore.Transaction {
 
     private StoreException notCommitted(String why, @Nullable Exception cause) {
         return new StoreException("A call on " + this + " was not committed: " + why + ".", cause);
+    }
+
+    /** The cause has the state of a serialization failure, which retry loops look for. */
+    private StoreException lostLocks(@Nullable SQLException cause) {
+        return notCommitted(LOST_LOCKS, new SQLTransactionRollbackException(LOST_LOCKS, "40001", cause));
     }
 
     private StoreException unknown(String why, Exception cause) {

@@ -41,6 +41,9 @@ public final class JoinedConnection implements InvocationHandler {
     private boolean isExposed;
     private boolean closed;
 
+    /** Whether auto-commit was turned off in code that Spring runs without a transaction. */
+    private boolean beganWithoutSpring;
+
     /** Whether auto-commit is off, and who has turned it off. */
     private enum Mode {
         AUTO_COMMIT,
@@ -98,7 +101,7 @@ public final class JoinedConnection implements InvocationHandler {
         opened.openOfThread = source.order().opened();
         if (!autoCommit) {
             opened.mode = Mode.POOL_DEFAULT;
-            source.begun(opened);
+            opened.begin();
         }
         return WatchedStatement.proxy(Connection.class, opened);
     }
@@ -295,12 +298,21 @@ public final class JoinedConnection implements InvocationHandler {
             begun.admit(this);
             joined = begun;
             begun.start();
-        } else if (found instanceof JoinedTransaction shared && !shared.isOver() && !isUsed() && shared.admit(this)) {
+        } else if (found instanceof JoinedTransaction shared
+                && !shared.isOver()
+                && !isUsed()
+                && !(hasNoAtomicCalls(unit) && shared.isSuspended())
+                && shared.admit(this)) {
             joined = shared;
             atEnd.forEach(shared::atEnd);
             atEnd.clear();
         }
         return joined;
+    }
+
+    /** Returns whether a unit exists only because of {@code joinTransactions}. */
+    private static boolean hasNoAtomicCalls(AtomicUnit unit) {
+        return !unit.isCalling() && unit.keptCalls() == unit.joinedChanges();
     }
 
     /**
@@ -374,6 +386,16 @@ public final class JoinedConnection implements InvocationHandler {
 
     // ---- transaction boundaries
 
+    private void begin() {
+        beganWithoutSpring = source.isWithoutTransaction();
+        source.begun(this);
+    }
+
+    /** Returns whether Spring runs the current code without a transaction, and this one began before that code. */
+    boolean isSuspended() {
+        return !beganWithoutSpring && source.isWithoutTransaction();
+    }
+
     private void setAutoCommit(boolean on) throws SQLException {
         boolean changes = on != (mode == Mode.AUTO_COMMIT);
         JoinedTransaction transaction = live();
@@ -385,7 +407,7 @@ public final class JoinedConnection implements InvocationHandler {
             if (on) {
                 source.ended(this);
             } else {
-                source.begun(this);
+                begin();
             }
             Connection free = free();
             if (free != null) {

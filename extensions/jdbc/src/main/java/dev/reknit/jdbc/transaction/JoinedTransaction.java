@@ -9,6 +9,7 @@ import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.atomic.PendingUnit;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -257,8 +258,13 @@ public final class JoinedTransaction extends DecidingTransaction {
         } catch (NotCommittedException failure) {
             throw failure.reason();
         } catch (RuntimeException failure) {
-            String state = failure instanceof CommitUnknownException ? "08007" : null;
-            throw new SQLException(failure.getMessage(), state, failure);
+            if (failure instanceof CommitUnknownException) {
+                throw new SQLException(failure.getMessage(), "08007", failure);
+            }
+            if (failure.getCause() instanceof SQLTransactionRollbackException conflict) {
+                throw new SQLTransactionRollbackException(failure.getMessage(), conflict.getSQLState(), failure);
+            }
+            throw new SQLException(failure.getMessage(), null, failure);
         }
     }
 
@@ -269,6 +275,11 @@ public final class JoinedTransaction extends DecidingTransaction {
         super.attach(to);
         user = owner;
         owner.joins(this);
+    }
+
+    @Override
+    public boolean isSuspended() {
+        return pending != null && owner.isSuspended();
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.reknit.runtime.internal.UndoPoint;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * thread of the transaction.
  */
 final class ObjectSavepoints {
-    /** Each point may hold copies of untracked objects. Beyond this number, a new point replaces the latest one. */
+    /**
+     * Each point may hold copies of untracked objects. Beyond this number, a new point replaces the latest one. The
+     * point of a JDBC savepoint is replaced only beyond twice this number.
+     */
     static final int MAX_POINTS = 256;
 
     /** PostgreSQL's state for a statement in a transaction that has failed. */
@@ -58,7 +62,11 @@ final class ObjectSavepoints {
     /** Why the transaction cannot store a counter, as in a read-only database. */
     private @Nullable SQLException unavailable;
 
+    /** The numbers of the points that were replaced because of {@link #MAX_POINTS}. */
+    private final BitSet replaced = new BitSet(0);
+
     private boolean isLost;
+    private boolean isLostToLimit;
     private boolean hasUncountedRollback;
     private boolean reportedCommit;
     private boolean finished;
@@ -144,9 +152,13 @@ final class ObjectSavepoints {
 
     /** Called after a statement that has changed no rows, and so may have been a savepoint or a rollback. */
     void afterEmptyStatement() throws SQLException {
+        afterPossibleRollback(true);
+    }
+
+    private void afterPossibleRollback(boolean isText) throws SQLException {
         if (!finished && isRecorded()) {
             try {
-                followRollback();
+                followRollback(isText);
                 Point latest = latest();
                 if (latest == null || latest.number != expected) {
                     addPoint(null);
@@ -167,7 +179,7 @@ final class ObjectSavepoints {
     void afterRollbackToSavepoint() throws SQLException {
         transaction.mayHaveLostLocks = true;
         hasUncountedRollback |= unavailable != null;
-        afterEmptyStatement();
+        afterPossibleRollback(false);
     }
 
     void afterRelease(Savepoint savepoint) {
@@ -179,11 +191,15 @@ final class ObjectSavepoints {
         }
     }
 
-    private void followRollback() throws SQLException {
+    private void followRollback(boolean isText) throws SQLException {
         TransactionCounter used = counter();
         long kept = transaction.onConnection(used::read);
         reportCommit(used);
         if (kept == expected) {
+            return;
+        }
+        if (kept == 0 && isText && transaction.onConnection(used::wasReset)) {
+            transaction.withoutCounting(connection -> used.replace(connection, 0, expected));
             return;
         }
         transaction.mayHaveLostLocks = true;
@@ -195,6 +211,7 @@ final class ObjectSavepoints {
         }
         if (target == null || !transaction.isOnlyWriter() || !target.objects.rollBack()) {
             isLost = true;
+            isLostToLimit |= target == null && replaced.get((int) kept);
             return;
         }
         target.restoreUnit.run();
@@ -204,7 +221,8 @@ final class ObjectSavepoints {
     private void addPoint(@Nullable Savepoint owner) {
         AtomicUnit unit = Objects.requireNonNull(transaction.unit);
         Point latest = latest();
-        if (latest != null && points.size() >= MAX_POINTS) {
+        if (latest != null && points.size() >= (latest.owner == null ? MAX_POINTS : 2 * MAX_POINTS)) {
+            replaced.set((int) latest.number);
             latest.objects.release();
             latest();
         }
@@ -313,6 +331,12 @@ final class ObjectSavepoints {
     /** Throws unless the rows of all changes are still in the transaction. */
     void verify(AtomicUnit unit) throws SQLException {
         clear();
+        if (isLostToLimit) {
+            throw new RefusedCallException(unit + " was rolled back: the objects could not follow a rollback to a"
+                    + " savepoint, because the transaction has more than " + MAX_POINTS + " open savepoints. Each"
+                    + " statement that changed no rows after a change of objects counts as one. Set savepoints with"
+                    + " Connection.setSavepoint and release them, or use shorter transactions");
+        }
         if (isLost) {
             throw new RefusedCallException(unit + " was rolled back: the database has rolled back some of its rows, and"
                     + " the objects could not follow. Send each savepoint and each rollback to it as a statement of its"

@@ -135,6 +135,11 @@ final class SpringConnections {
         }
     }
 
+    /** Returns whether Spring runs the current code without a transaction, as for {@code NOT_SUPPORTED}. */
+    boolean isWithoutTransaction() {
+        return (boolean) call(isSynchronized) && !(boolean) call(isActual);
+    }
+
     /** Returns whether this thread is in a transaction that is not read-only, and can still roll back. */
     boolean isInWritingTransaction() {
         return (boolean) call(isActual)

@@ -26,6 +26,11 @@ sealed interface TransactionCounter {
     /** Leaves nothing behind for the commit. Returns false if the transaction did not have the expected number. */
     boolean remove(Connection connection, long expected) throws SQLException;
 
+    /** Returns whether the number is missing although the transaction was not rolled back that far. */
+    default boolean wasReset(Connection connection) throws SQLException {
+        return false;
+    }
+
     /** Returns whether the counter has revealed that an SQL statement committed the transaction. */
     default boolean wasCommitted() {
         return false;
@@ -34,12 +39,18 @@ sealed interface TransactionCounter {
     /**
      * A setting of PostgreSQL, which needs no privilege, no write and no snapshot. Its local value ends with the
      * transaction. A commit then uncovers the value of the session, and a rollback does not.
+     *
+     * <p>{@code reset all} empties the setting, as a rollback to the start does. So the setting comes with a lock, which
+     * only the rollback releases. It is the weakest lock on a catalog that applications do not query; an advisory lock
+     * would need a snapshot.
      */
     final class Setting implements TransactionCounter {
         private static final String NAME = "reknit.changes";
 
         /** An expression for the text of the setting, which {@link #parse} reads. */
         static final String VALUE = "coalesce(current_setting('" + NAME + "', true), '')";
+
+        private static final String WITNESS = "pg_catalog.pg_ts_template";
 
         private static final String COMMITTED = " committed";
 
@@ -57,7 +68,8 @@ sealed interface TransactionCounter {
         @Override
         public boolean replace(Connection connection, long expected, long next) throws SQLException {
             String value = NAME + " = '" + prefix + next;
-            String set = "set " + value + COMMITTED + "'; set local " + value + "'";
+            String set = "set " + value + COMMITTED + "'; set local " + value + "'; lock table " + WITNESS
+                    + " in access share mode";
             try (Statement statement = connection.createStatement()) {
                 if (!statement.execute(expected == 0 ? set : "show " + NAME + "; " + set)) {
                     return true;
@@ -73,9 +85,17 @@ sealed interface TransactionCounter {
             return read(connection) == expected;
         }
 
+        @Override
+        public boolean wasReset(Connection connection) throws SQLException {
+            String locks = "select count(*) from pg_catalog.pg_locks where pid = pg_backend_pid() and relation = '"
+                    + WITNESS + "'::regclass and " + VALUE + " = ''";
+            return wasCommitted || Sql.number(connection, locks) > 0; // No rollback reaches behind a commit.
+        }
+
         /** Returns a query that sets the number without a check. */
         Rider setting(long number, Consumer<String> done) {
-            String sql = "select set_config('" + NAME + "', ?, false) || set_config('" + NAME + "', ?, true)";
+            String sql = "select set_config('" + NAME + "', ?, false) || set_config('" + NAME + "', ?, true)"
+                    + " where not exists (select from " + WITNESS + " where false)";
             return new Rider(sql, List.of(prefix + number + COMMITTED, prefix + number), done);
         }
 

@@ -145,7 +145,7 @@ public final class TransactionSource {
             }
             JoinedConnection latest = own.peek();
             try {
-                return latest == null ? null : latest.begunTransaction();
+                return latest == null || latest.isSuspended() ? null : latest.begunTransaction();
             } catch (SQLException broken) {
                 throw new StoreException(
                         "An atomic method was not called, because it cannot join the surrounding transaction: "
@@ -212,6 +212,11 @@ public final class TransactionSource {
     @Nullable
     BooleanSupplier watchCompletion() {
         return spring == null ? null : spring.watchCompletion();
+    }
+
+    /** As {@link SpringConnections#isWithoutTransaction}. */
+    boolean isWithoutTransaction() {
+        return spring != null && spring.isWithoutTransaction();
     }
 
     boolean isOneOfSeveral() {

@@ -10,11 +10,14 @@ import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.JakartaTransactions;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.Wallet;
+import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.jdbc.transaction.Narayana;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.StoreCode;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -258,6 +262,55 @@ public class SurroundingTransactionTest {
         assertBoth(1);
     }
 
+    private void notSupported(Runnable body) {
+        TransactionTemplate none = new TransactionTemplate(spring.getTransactionManager());
+        none.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+        none.executeWithoutResult(status -> body.run());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void callUnderNotSupported_commitsAlone(Kind of) {
+        start(of);
+        rollBack(() -> {
+            rows();
+            notSupported(() -> {
+                pay(1);
+                ann().atomically(() -> pay(2));
+                rollBack(() -> pay(100));
+                commit(() -> pay(3));
+            });
+            pay(200);
+        });
+        assertBoth(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void underNotSupported_onceTheTransactionHasObjects_rowsCommitAloneAndChangesAreRejected(Kind of) {
+        start(of);
+        node.get("bob").add(0);
+        Wallet commands = node.get(WovenClasses.load("CommandWallet"), "cat");
+        List<Runnable> changes = List.of(
+                () -> ann().add(100),
+                () -> ann().addUnjournaled(100),
+                () -> commands.add(100),
+                () -> ann().atomically(() -> pay(100)));
+        rollBack(() -> {
+            node.get("bob").amounts();
+            notSupported(() -> insert(node.get("bob").amounts().size()));
+        });
+        commit(() -> {
+            node.get("bob").amounts();
+            for (Runnable change : changes) {
+                assertThatThrownBy(() -> notSupported(change)).hasMessageContaining("a suspended transaction");
+            }
+            ann().add(1);
+        });
+        assertThat(commands.amounts()).isEmpty();
+        assertBoth(1);
+    }
+
     // ---- savepoints
 
     @ParameterizedTest
@@ -433,6 +486,131 @@ public class SurroundingTransactionTest {
             assertThat(other.get("bob").amounts()).containsExactly(0L, 7L);
         }
         assertBoth(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void objectOfAFailedFirstCall_isReleasedWithItsCopiedParts(boolean commits) throws Exception {
+        start(Kind.SHARED);
+        assumeTrue(pool.getJdbcUrl().startsWith("jdbc:postgresql"), "the other databases may keep the row locks");
+        Class<?> type = WovenClasses.load("NotingWallet");
+        Method pay = type.getMethod("pay", Wallet.class, DataSource.class, long.class);
+        Wallet wallet = node.get(type, "ann");
+        wallet.add(1);
+        try (SharedNode other = newNode();
+                Connection connection = source.getConnection()) {
+            connection.setAutoCommit(false);
+            Savepoint before = connection.setSavepoint();
+            assertThatThrownBy(() -> pay.invoke(null, wallet, source, 5_000))
+                    .isInstanceOf(InvocationTargetException.class)
+                    .hasCauseInstanceOf(SQLException.class);
+            connection.rollback(before);
+            connection.releaseSavepoint(before);
+            other.start(() -> other.get(type, "ann").add(2)).join();
+            node.start(() -> wallet.add(3)).join();
+            pay.invoke(null, wallet, source, 4);
+            if (commits) {
+                connection.commit();
+            } else {
+                connection.rollback();
+            }
+            connection.setAutoCommit(true);
+            List<Long> expected = commits ? List.of(1L, 2L, 3L, 4L) : List.of(1L, 2L, 3L);
+            assertThat(wallet.amounts()).isEqualTo(expected);
+            assertThat(other.start(() -> other.get(type, "ann").amounts()).join())
+                    .isEqualTo(expected);
+        }
+        assertThat(rows()).isEqualTo(commits ? List.of(4L) : List.of());
+    }
+
+    @Test
+    void lostRowLock_failsTheCommitAsASerializationFailure() throws SQLException {
+        start(Kind.SHARED);
+        assumeTrue(pool.getJdbcUrl().startsWith("jdbc:postgresql"), "the other databases may keep the row locks");
+        pay(1);
+        try (SharedNode other = newNode();
+                Connection connection = source.getConnection()) {
+            connection.setAutoCommit(false);
+            assertThatThrownBy(() -> node.get("bob").atomically(() -> {
+                        rows();
+                        ann().add(100);
+                        throw new ArithmeticException();
+                    }))
+                    .isInstanceOf(ArithmeticException.class);
+            other.start(() -> other.get("ann").add(2)).join();
+            pay(200);
+            assertThatThrownBy(connection::commit)
+                    .hasMessageContaining("has lost its row locks")
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            failure -> assertThat(failure.getSQLState()).isEqualTo("40001"));
+        }
+        insert(2);
+        assertBoth(1, 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void resetAll_isNotTakenForARollback(Kind of) {
+        start(of);
+        assumeTrue(pool.getJdbcUrl().startsWith("jdbc:postgresql"), "only PostgreSQL has the statement");
+        commit(() -> {
+            pay(1);
+            sql.execute("reset all");
+        });
+        ann().atomically(() -> {
+            pay(2);
+            sql.execute("reset all");
+        });
+        commit(() -> {
+            sql.execute("savepoint early");
+            pay(100);
+            sql.execute("reset all");
+            sql.execute("rollback to savepoint early");
+            pay(3);
+            rollBack(() -> {
+                pay(200);
+                sql.execute("reset all");
+            });
+        });
+        assertBoth(1, 2, 3);
+    }
+
+    @Test
+    void counter_takesNoSnapshot() {
+        start(Kind.FOLDER);
+        assumeTrue(pool.getJdbcUrl().startsWith("jdbc:postgresql"), "the other databases have a row as the counter");
+        commit(() -> pay(1));
+        commit(() -> {
+            ann().add(2);
+            sql.execute("set transaction isolation level serializable");
+            insert(2);
+        });
+        assertBoth(1, 2);
+    }
+
+    private void changeNoRows(int times) {
+        for (int i = 0; i < times; i++) {
+            ann().add(0);
+            sql.update("delete from ledger where amount < 0");
+        }
+    }
+
+    @Test
+    void beyondTheLimitOfSavepoints_nestedWorks_andATextSavepointNamesTheLimit() {
+        start(Kind.FOLDER);
+        commit(() -> {
+            changeNoRows(300);
+            rollBack(() -> changeNoRows(2));
+        });
+        assertThatThrownBy(() -> commit(() -> {
+                    changeNoRows(300);
+                    sql.execute("savepoint s");
+                    changeNoRows(1);
+                    sql.execute("rollback to savepoint s");
+                }))
+                .hasStackTraceContaining("more than 256 open savepoints");
+        assertThat(ann().size()).isEqualTo(300);
     }
 
     @Test

@@ -436,6 +436,12 @@ public final class AtomicUnit extends HeldLocks {
         joinedChanges++;
     }
 
+    @Internal
+    @Override
+    protected boolean isSuspended() {
+        return outer != null && outer.isSuspended();
+    }
+
     /**
      * Returns the number of calls that have changed an object of a store with {@code joinTransactions}.
      *

@@ -17,6 +17,11 @@ public interface OuterTransaction extends Participant {
         return false;
     }
 
+    /** Returns whether this transaction surrounds the unit, and the running code has opted out of it. */
+    default boolean isSuspended() {
+        return false;
+    }
+
     /**
      * Attaches the pending atomic unit to a transaction that began before the atomic call, and that must end the unit.
      */

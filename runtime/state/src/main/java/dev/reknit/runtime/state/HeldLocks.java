@@ -42,6 +42,11 @@ public abstract class HeldLocks {
         }
     };
 
+    static final String SUSPENDED =
+            "a suspended transaction of this thread has durable objects in it, so the call cannot"
+                    + " commit by itself. Make the call before the transaction uses an object, or after it has ended. If the"
+                    + " transaction has only queried objects, mark those methods @Checkpointed(readOnly = true)";
+
     /** If more locks than this are held, their keepers are looked up in a set. */
     private static final int FEW = 8;
 
@@ -82,6 +87,17 @@ public abstract class HeldLocks {
     /** Called when a nested call has changed an object that {@linkplain CommitListener#joinsTransactions joins}. */
     @Internal
     protected void joinedCallChanged() {}
+
+    /** Returns whether the running code has opted out of the database transaction that ends this one. */
+    @Internal
+    protected boolean isSuspended() {
+        return false;
+    }
+
+    /** Returns whether an object joins transactions, and this one is suspended. */
+    final boolean isSuspendedFor(@Nullable CommitListener object) {
+        return object != null && object.joinsTransactions() && isSuspended();
+    }
 
     /** Called when a call has acquired a lock after waiting for it. */
     protected void waited(long nanos) {}
@@ -178,6 +194,11 @@ public abstract class HeldLocks {
                 if (each instanceof Tracked && (InstanceLock.isDurable(each) || isPlainState(each))) {
                     objects.add(each);
                 }
+            }
+        }
+        for (int i = 0; i < objects.size(); i++) {
+            if (isSuspendedFor(InstanceLock.listenerOf(objects.get(i)))) {
+                throw new RefusedCallException(site + " is refused: " + SUSPENDED);
             }
         }
         if (objects.size() > 1) {
@@ -312,6 +333,17 @@ public abstract class HeldLocks {
 
     final int lockCount() {
         return locks.size();
+    }
+
+    /** Returns whether {@link #releaseSharedFrom} would release an object. */
+    final boolean hasSharedFrom(int count) {
+        for (int i = count; i < locks.size(); i++) {
+            Residence residence = locks.get(i).residence();
+            if (residence != null && residence.followsSavepoints()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -137,6 +137,7 @@ final class LogScope extends CopyingScope {
         LogScope scope = log.open(Objects.requireNonNull(around.plan), null, null);
         scope.savepoint = point;
         scope.inherited = around.listener();
+        scope.expected = Verification.isOn() ? new ArrayList<>() : null;
         scope.opening = true;
         try {
             for (int i = 0; i < scope.depth; i++) {
@@ -423,6 +424,10 @@ final class LogScope extends CopyingScope {
             why = "it has changed its object, but is @Checkpointed(readOnly = true). Make the change in another method,"
                     + " or remove readOnly";
         }
+        HeldLocks unit = log.unit();
+        if (why == null && hasEntries && lock != null && unit != null && unit.isSuspendedFor(listener())) {
+            why = HeldLocks.SUSPENDED;
+        }
         if (why != null && hasEntries && isChanged()) {
             CheckpointPlan called = Objects.requireNonNull(plan);
             IllegalStateException refused = new IllegalStateException(called.site() + " was rolled back: " + why);
@@ -458,14 +463,36 @@ final class LogScope extends CopyingScope {
 
     @Override
     public boolean rollBack() {
+        return rollBack(true);
+    }
+
+    /**
+     * @param handsOver whether the enclosing scope inherits the copies of untracked objects. It must not if locks are
+     *     released next, because its rollback would then undo the changes of other threads
+     */
+    boolean rollBack(boolean handsOver) {
         try {
             endInner();
             List<RestoreFailure> damages = new ArrayList<>(0);
-            int unused = undo(damages);
+            int unused = undo(damages, handsOver);
+            if (!handsOver) {
+                forgetCopies();
+            }
             reportTouches();
             return damages.isEmpty();
         } finally {
             end();
+        }
+    }
+
+    private void forgetCopies() {
+        touches = null;
+        log.touches().clearSkipped();
+        for (int i = 0; i < depth; i++) {
+            List<DeepCopy> outer = log.scope(i).expected;
+            if (outer != null && expected != null) {
+                outer.removeAll(expected);
+            }
         }
     }
 
@@ -477,7 +504,7 @@ final class LogScope extends CopyingScope {
         while (log.depth() > depth + 1) {
             LogScope inner = log.scope(log.depth() - 1);
             if (inner.savepoint == null) {
-                inner.undo(new ArrayList<>());
+                inner.undo(new ArrayList<>(), true);
             }
             inner.end();
         }
@@ -497,7 +524,7 @@ final class LogScope extends CopyingScope {
 
     private void restore(CheckpointPlan plan, @Nullable Throwable failure) {
         List<RestoreFailure> damages = new ArrayList<>(0);
-        int restored = undo(damages);
+        int restored = undo(damages, true);
         if (expected != null) {
             unverified = Verification.checkRollback(plan.site(), expected, failure);
         }
@@ -525,7 +552,7 @@ final class LogScope extends CopyingScope {
         return touches().toRestore(referencesBefore);
     }
 
-    private int undo(List<RestoreFailure> damages) {
+    private int undo(List<RestoreFailure> damages, boolean handsOver) {
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> known = copied;
         copied = null;
@@ -551,7 +578,7 @@ final class LogScope extends CopyingScope {
         if (depth > 0) {
             log.scope(depth - 1).savedAgain = 0;
         }
-        if (known != null && depth > 0) {
+        if (known != null && depth > 0 && handsOver) {
             keep(taken, known);
         }
         compensating.forEach(Runnable::run);

@@ -57,14 +57,13 @@ final class ScopeSavepoint implements UndoPoint {
         if (!canEnd()) {
             return false;
         }
-        LogScope around = log.scope(depth - 1);
         int start = log.scope(depth).start();
-        int touches = around.touchCount();
-        if (!log.scope(depth).rollBack()) {
+        boolean releases = unit.hasSharedFrom(locks);
+        if (!log.scope(depth).rollBack(!releases)) {
             return false;
         }
-        // The enclosing scopes may inherit copies of untracked parts. Restoring or verifying those needs the locks.
-        if (log.mark() == start && around.touchCount() == touches && !Verification.isOn()) {
+        // An entry that the rollback has logged again still needs the locks.
+        if (releases && log.mark() == start) {
             unit.releaseSharedFrom(locks);
         }
         return true;
