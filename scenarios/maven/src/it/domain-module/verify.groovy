@@ -7,7 +7,7 @@ def run = { String domain ->
     output
 }
 
-assert !new File(basedir, 'app/target/reknit/weave.txt').text.contains('warning')
+assert new File(basedir, 'app/target/reknit/weave.txt').text.contains('Warnings: 0')
 assert run('domain/target/domain-1.jar').contains('payments 1, woven true')
 assert run('domain/target/domain-1.jar').contains('payments 2, woven true')
 return true
