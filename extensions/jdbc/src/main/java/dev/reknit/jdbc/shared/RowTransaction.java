@@ -394,7 +394,7 @@ final class RowTransaction implements VersionedStore.Transaction {
             }
         } catch (SQLException e) {
             // The rows of another commit can fail an insert before the counts of the updates are known.
-            throw notCommitted(SqlAdvice.isDuplicateKey(e) ? LOST_LOCKS : SqlAdvice.on(e), e);
+            throw SqlAdvice.isDuplicateKey(e) ? lostLocks(e) : notCommitted(SqlAdvice.on(e), e);
         }
     }
 
