@@ -291,6 +291,7 @@ public class SurroundingTransactionTest {
         start(of);
         node.get("bob").add(0);
         Wallet commands = node.get(WovenClasses.load("CommandWallet"), "cat");
+        commands.add(0);
         List<Runnable> changes = List.of(
                 () -> ann().add(100),
                 () -> ann().addUnjournaled(100),
@@ -307,7 +308,7 @@ public class SurroundingTransactionTest {
             }
             ann().add(1);
         });
-        assertThat(commands.amounts()).isEmpty();
+        assertThat(commands.amounts()).containsExactly(0L);
         assertBoth(1);
     }
 
