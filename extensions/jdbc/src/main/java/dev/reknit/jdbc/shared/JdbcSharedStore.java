@@ -155,11 +155,16 @@ public final class JdbcSharedStore implements VersionedStore {
                 .orElse(null);
     }
 
-    /** Makes an object's row lockable: creates or migrates the row, or waits until its owner has released it. */
-    void share(Subject subject) throws IOException {
+    /**
+     * Makes an object's row lockable: creates or migrates the row, or waits until its owner has released it. Returns the
+     * id of the row.
+     */
+    long share(Subject subject) throws IOException {
         ObjectName object = nameOf(subject);
         Request request = new Request(List.of(), true, subject.hasOutbox(), () -> {}, () -> {});
-        new Acquisition(rows, lease, object, request, () -> held.containsKey(object)).run();
+        return new Acquisition(rows, lease, object, request, () -> held.containsKey(object))
+                .run()
+                .id();
     }
 
     /**

@@ -126,7 +126,7 @@ final class RowLocks implements AutoCloseable {
         boolean mayJoin = joiner != null && (!hasChosen || joined != null);
         boolean shared = (mayBeAbsent && !wait.inserts) || (mayJoin && database.dialect() == Dialect.MYSQL);
         if (shared) {
-            store.share(subject);
+            wait.id = store.share(subject);
         }
         while (true) {
             List<Locked> locked = attempt(wait);
@@ -143,7 +143,7 @@ final class RowLocks implements AutoCloseable {
             } else if (count == 0) {
                 own.rollBack(); // Roll back, because the owner may need the row.
             }
-            store.share(subject);
+            wait.id = store.share(subject);
             shared = true;
         }
     }
@@ -188,7 +188,10 @@ final class RowLocks implements AutoCloseable {
             try {
                 return select(
                         connection,
-                        outer.qualify(sql(wait.rows, keepAlive != null, millis)),
+                        outer.qualify(
+                                database.dialect() == Dialect.MYSQL
+                                        ? sqlById(wait.id)
+                                        : sql(wait.rows, keepAlive != null, millis)),
                         wait,
                         millis,
                         outer.withLock());
@@ -248,6 +251,16 @@ final class RowLocks implements AutoCloseable {
             }
         }
         return sql.toString();
+    }
+
+    /**
+     * Returns the locking statement for the application's transaction in MySQL. At repeatable read, MariaDB locks an
+     * entry of the index of names together with the gap before it, so no object could be created in that gap. A lock by
+     * the primary key covers only the row.
+     */
+    private static String sqlById(long id) {
+        return "select id, version, since, outbox from reknit_object force index (primary) where id = " + id
+                + " and name = ? and owner = '" + ObjectRows.EVERYBODY + "' for update";
     }
 
     private static Object[] parameters(Wait wait, @Nullable Rider rider) {
@@ -341,6 +354,10 @@ final class RowLocks implements AutoCloseable {
         private long waitedMillis;
         private long beganNanos = System.nanoTime();
         private boolean inserts;
+
+        /** The id of the row, once {@link JdbcSharedStore#share} has returned it. */
+        private long id;
+
         private int misses;
         private int outages;
 
@@ -359,13 +376,15 @@ final class RowLocks implements AutoCloseable {
 
         /** Handles a failed attempt. Returns normally if another attempt may follow, and throws otherwise. */
         void failed(SQLException failure, boolean canRetry) throws IOException {
-            if (SqlAdvice.isDeadlock(failure, database.dialect())) {
+            boolean isDeadlock = SqlAdvice.isDeadlock(failure, database.dialect());
+            // In MySQL, a call that waits by name holds the index entry, which a holder by id needs to delete the row.
+            if (isDeadlock && !(canRetry && database.dialect() == Dialect.MYSQL)) {
                 throw new CheckpointDeadlockException(
                         "A call waits for " + names() + ", whose holder waits for an object"
                                 + " or row of this call. This is a deadlock, so the call is rejected. Pass both objects to an"
                                 + " @Atomic method, which locks them in one order, or put @Retry on the outer call");
             }
-            if (SqlAdvice.isLockTimeout(failure)) {
+            if (isDeadlock || SqlAdvice.isLockTimeout(failure)) {
                 waitedMillis += Math.max(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
                 if (!canRetry || waitedMillis >= limitMillis) {
                     throw timedOut();

@@ -14,6 +14,7 @@ import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.jdbc.transaction.Narayana;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.StoreCode;
 import java.lang.reflect.InvocationTargetException;
@@ -27,6 +28,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
@@ -291,7 +293,6 @@ public class SurroundingTransactionTest {
         start(of);
         node.get("bob").add(0);
         Wallet commands = node.get(WovenClasses.load("CommandWallet"), "cat");
-        commands.add(0);
         List<Runnable> changes = List.of(
                 () -> ann().add(100),
                 () -> ann().addUnjournaled(100),
@@ -308,8 +309,48 @@ public class SurroundingTransactionTest {
             }
             ann().add(1);
         });
-        assertThat(commands.amounts()).containsExactly(0L);
+        assertThat(commands.amounts()).isEmpty();
         assertBoth(1);
+    }
+
+    @Test
+    void transactionThatHoldsObjects_doesNotBlockTheCreationOfTheirNeighbors() {
+        start(Kind.SHARED);
+        node.get("dan").add(0);
+        commit(() -> {
+            node.get("dan").amounts();
+            node.get("bob").add(1);
+            node.get("eve").atomically(() -> node.get("eve").add(1));
+            node.start(() -> node.get("cat").add(1)).join();
+            pay(1);
+        });
+        for (String each : List.of("bob", "cat", "eve")) {
+            assertThat(node.get(each).amounts()).containsExactly(1L);
+        }
+        assertBoth(1);
+    }
+
+    @Test
+    void removalInMySql_doesNotFailACallThatWaitsForTheObject() {
+        start(Kind.SHARED);
+        assumeTrue(pool.getJdbcUrl().startsWith("jdbc:m"));
+        node.get("bob").add(100);
+        String waiting = "select count(*) from information_schema.processlist where db = database()"
+                + " and info like '%select id, version%for update'";
+        try (SharedNode other = newNode()) {
+            other.get("bob").amounts();
+            CompletableFuture<Long> sum = spring.execute(status -> {
+                node.get("bob").amounts();
+                Checkpoints.remove(SharedNode.WALLET, "bob");
+                CompletableFuture<Long> call =
+                        other.start(() -> other.get("bob").add(1));
+                while (!call.isDone() && new JdbcTemplate(pool).queryForObject(waiting, Long.class) == 0) {
+                    Thread.onSpinWait();
+                }
+                return call;
+            });
+            assertThat(sum.join()).isEqualTo(1);
+        }
     }
 
     // ---- savepoints
