@@ -116,7 +116,8 @@ public final class ArchiveSearch {
             StoreView view = StoreView.of(copy.files(), keys);
             view.read(Math.max(view.first(), ids.firstKey() + 1), JournalRecord.reader(record -> {
                 Map.Entry<Long, Long> branch = ids.lowerEntry(record.position());
-                if (branch != null && record.millis() != 0) {
+                // The restore of one object copies its commands with their original times.
+                if (branch != null && record.millis() != 0 && !(record instanceof JournalRecord.Call)) {
                     inUse.merge(
                             branch.getValue(),
                             Instant.ofEpochMilli(record.millis()),
