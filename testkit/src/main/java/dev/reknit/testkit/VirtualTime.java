@@ -178,8 +178,11 @@ public final class VirtualTime implements Clock, Scheduler {
      */
     public boolean advanceToNext() {
         long due = background.settle();
-        if (due == Long.MAX_VALUE && pending().isEmpty()) {
-            return false;
+        synchronized (lock) {
+            if (due == Long.MAX_VALUE && tasks.isEmpty()) {
+                return false;
+            }
+            due = Math.min(due, nextTask()); // Another thread may have scheduled a task meanwhile.
         }
         advanceTo(due);
         return true;

@@ -22,6 +22,23 @@ class VirtualTimeTest {
     private final List<String> ran = new ArrayList<>();
 
     @Test
+    void taskThatAnotherThreadSchedulesMeanwhile_movesTheTimeOnlyToThatTask() throws InterruptedException {
+        for (int round = 0; round < 300; round++) {
+            VirtualTime racing = VirtualTime.manual();
+            Thread scheduling = new Thread(() -> {
+                var unused = racing.schedule(7, () -> {});
+            });
+            scheduling.start();
+            while (!racing.advanceToNext()) {
+                Thread.onSpinWait();
+            }
+            scheduling.join();
+
+            assertThat(racing.now()).isEqualTo(Duration.ofNanos(7));
+        }
+    }
+
+    @Test
     void created_nothingHasPassed() {
         assertThat(auto.now()).isZero();
         assertThat(auto.pending()).isEmpty();
