@@ -186,16 +186,22 @@ public class CatchUpTest {
     }
 
     @Test
-    void transientCache_isCleared_butNotACollectionOfOthers_andAFinalOneIsReported() {
+    void lazyCache_isReset_andConstructedCollectionsStayAndAreReported() {
         Class<?> type = WovenClasses.load("CachingWallet");
         Wallet here = one.get(type, "ann");
-        for (int size = 1; size <= 3; size++) {
+        here.add(1);
+        for (int size = 2; size <= 3; size++) {
             other.get(type, "ann").add(size);
             assertThat(here.size()).isEqualTo(size);
         }
 
-        assertThat(here.amounts()).containsExactly(1L, 2L, 3L);
-        assertThat(one.warnings()).singleElement().asString().contains("SHARED_FIELD_NOT_RESET", "CachingWallet.notes");
+        assertThat(here.amounts()).containsExactly(1L);
+        assertThat(one.warnings())
+                .map(Object::toString)
+                .hasSize(2)
+                .allMatch(each -> each.contains("SHARED_FIELD_NOT_RESET"))
+                .anyMatch(each -> each.contains("CachingWallet.allAmounts"))
+                .anyMatch(each -> each.contains("CachingWallet.notes"));
     }
 
     @ParameterizedTest

@@ -9,17 +9,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Has transient collections: a cache, a list that all instances share, and a final one. */
+/** Has transient collections: a lazy cache, and two lists that the constructor creates. */
 @Checkpointed
 public class CachingWallet implements Wallet {
-    private static final List<Long> ALL_AMOUNTS = new ArrayList<>();
-
     @Key
     private final String key;
 
     private int size;
-    private transient Map<String, Integer> cache = new HashMap<>();
-    private transient List<Long> allAmounts = ALL_AMOUNTS;
+    private transient Map<String, Integer> cache;
+    private transient List<Long> allAmounts = new ArrayList<>();
     private final transient List<String> notes = new ArrayList<>();
 
     public CachingWallet(String key) {
@@ -36,7 +34,7 @@ public class CachingWallet implements Wallet {
     @Override
     public void addUnjournaled(long amount) {
         size++;
-        cache.clear();
+        cache = null;
         allAmounts.add(amount);
     }
 
@@ -48,6 +46,9 @@ public class CachingWallet implements Wallet {
     @Override
     @Checkpointed(readOnly = true)
     public int size() {
+        if (cache == null) {
+            cache = new HashMap<>();
+        }
         return cache.computeIfAbsent("size", any -> size);
     }
 }

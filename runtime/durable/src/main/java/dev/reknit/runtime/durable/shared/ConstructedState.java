@@ -11,12 +11,10 @@ import dev.reknit.runtime.encoding.StateImage;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,21 +52,13 @@ final class ConstructedState {
     @GuardedBy("this")
     private @Nullable Object @Nullable [] recovered;
 
-    /** The indexes of the initial collections that each construction creates empty; null until that is needed. */
-    @GuardedBy("this")
-    private @Nullable BitSet createdEmpty;
-
-    private final Supplier<@Nullable Object> construction;
-
     /** An image of the constructed state, since a log of commands may begin at that state, without a checkpoint. */
     private final @Nullable StateImage image;
 
-    /** @param construction creates another instance that is not durable, or returns null */
-    ConstructedState(DurableObject durable, Object self, Supplier<@Nullable Object> construction) {
+    ConstructedState(DurableObject durable, Object self) {
         this.self = self;
-        this.construction = construction;
         this.fields = UNSAVED.get(durable.type().type());
-        this.initial = read(self);
+        this.initial = read();
         this.image = !durable.type().logsEffects()
                 ? StateImage.of(self, durable.context().types())
                 : null;
@@ -82,12 +72,12 @@ final class ConstructedState {
     }
 
     synchronized void constructorReturned() {
-        recovered = read(self);
+        recovered = read();
     }
 
     /** Keeps the values that the factory has injected after the constructor. */
     synchronized void factoryReturned() {
-        @Nullable Object[] now = read(self);
+        @Nullable Object[] now = read();
         for (int i = 0; recovered != null && i < now.length; i++) {
             if (fields.get(i).getType().isPrimitive()
                     ? !Objects.equals(now[i], recovered[i])
@@ -110,56 +100,26 @@ final class ConstructedState {
         try {
             for (int i = 0; i < initial.length; i++) {
                 fields.get(i).set(self, initial[i]);
-                if (sizeOf(initial[i]) > 0 && isCreatedEmpty(i)) {
-                    clear(initial[i]);
-                }
             }
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
         }
     }
 
-    /** Asks a second construction, because a collection that was passed in may belong to others too. */
-    @GuardedBy("this")
-    private boolean isCreatedEmpty(int field) {
-        Object other = createdEmpty == null ? construction.get() : null;
-        if (other != null) {
-            @Nullable Object[] values = read(other);
-            createdEmpty = new BitSet();
-            for (int i = 0; i < values.length; i++) {
-                createdEmpty.set(i, values[i] != initial[i] && sizeOf(values[i]) == 0);
-            }
-        }
-        return createdEmpty != null && createdEmpty.get(field);
-    }
-
-    /** Returns -1 for anything but a collection or map. */
-    private static int sizeOf(@Nullable Object value) {
-        return value instanceof Map<?, ?> map ? map.size() : value instanceof Collection<?> some ? some.size() : -1;
-    }
-
-    private static void clear(@Nullable Object value) {
-        try {
-            if (value instanceof Map<?, ?> map) {
-                map.clear();
-            } else if (value instanceof Collection<?> collection) {
-                collection.clear();
-            }
-        } catch (UnsupportedOperationException view) {
-            // An unmodifiable view follows the collection behind it.
-        }
-    }
-
-    /** Returns the final transient collections of a class that nothing resets, although they may be caches. */
-    static List<String> neverReset(Class<?> type) {
+    /**
+     * Returns the transient collections of a new object that keep their contents. Each may be a cache, which would become
+     * stale, or a list of listeners, which must stay.
+     */
+    static List<String> neverReset(Object constructed) {
+        Class<?> type = constructed.getClass();
         List<String> names = new ArrayList<>();
         for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
-                int modifiers = field.getModifiers() & (Modifier.STATIC | Modifier.FINAL | Modifier.TRANSIENT);
-                if (modifiers == (Modifier.FINAL | Modifier.TRANSIENT)
+                if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == Modifier.TRANSIENT
                         && !field.isAnnotationPresent(Ephemeral.class)
                         && (Map.class.isAssignableFrom(field.getType())
-                                || Collection.class.isAssignableFrom(field.getType()))) {
+                                || Collection.class.isAssignableFrom(field.getType()))
+                        && !isNull(field, constructed)) {
                     names.add(each.getName() + '.' + field.getName());
                 }
             }
@@ -167,12 +127,21 @@ final class ConstructedState {
         return Settling.of(type).asks() ? List.of() : names;
     }
 
+    private static boolean isNull(Field field, Object holder) {
+        OpenPackages.share(field.getDeclaringClass());
+        try {
+            return field.trySetAccessible() && field.get(holder) == null;
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
     @GuardedBy("this")
-    private @Nullable Object[] read(Object instance) {
+    private @Nullable Object[] read() {
         @Nullable Object[] values = new Object[fields.size()];
         try {
             for (int i = 0; i < values.length; i++) {
-                values[i] = fields.get(i).get(instance);
+                values[i] = fields.get(i).get(self);
             }
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);

@@ -84,7 +84,7 @@ final class ObjectCopy {
         this.home = home;
         this.self = Objects.requireNonNull(durable.object());
         this.extension = extension;
-        this.constructed = new ConstructedState(durable, self, this::constructDetached);
+        this.constructed = new ConstructedState(durable, self);
         this.durable = durable;
         this.image = image;
         this.wasSaved = isSaved(durable);

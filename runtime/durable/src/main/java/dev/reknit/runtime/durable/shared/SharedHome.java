@@ -164,7 +164,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         DurableClass type = object.type();
         MovableClasses.guard(type.type());
         if (checkedForCaches.add(object.identity().name())) {
-            ConstructedState.neverReset(type.type())
+            ConstructedState.neverReset(object.self())
                     .forEach(field -> environment.publish(StoreCode.SHARED_FIELD_NOT_RESET.at(store, field)));
         }
         checkOpen(object.identity());
