@@ -272,6 +272,26 @@ public class SurroundingTransactionTest {
 
     @ParameterizedTest
     @EnumSource
+    void removalAsTheFirstUseOfAnObject_joinsTheTransaction(Kind of) {
+        start(of);
+        commit(() -> pay(1));
+        Class<?> type = ann().getClass();
+
+        rollBack(() -> {
+            sql.update("delete from ledger");
+            assertThat(Checkpoints.remove(type, "ann")).isTrue();
+        });
+        assertThat(ann().amounts()).containsExactly(1L);
+
+        commit(() -> {
+            assertThat(Checkpoints.remove(type, "ann")).isTrue();
+            sql.update("delete from ledger");
+        });
+        assertBoth();
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void callUnderNotSupported_commitsAlone(Kind of) {
         start(of);
         rollBack(() -> {

@@ -129,8 +129,9 @@ public final class Checkpoints {
      * erases its bytes at once. Calls that change the removed object throw {@link IllegalStateException}, and the next
      * {@link #get} creates a new one. Its undelivered {@link Outbox} messages are discarded.
      *
-     * <p>Within an {@link dev.reknit.Atomic} call, the removal is part of the transaction. The object is loaded as by
-     * {@link #find(Class, Object)}, and locked. For the rest of the call {@code find} is empty, and {@code get} throws.
+     * <p>Within an {@link dev.reknit.Atomic} call, and with {@code joinTransactions} within a database transaction, the
+     * removal is part of the transaction. The object is loaded as by {@link #find(Class, Object)}, and locked.
+     * For the rest of the call {@code find} is empty, and {@code get} throws.
      *
      * @return whether the object existed
      * @throws IllegalStateException if called within a checkpointed call that is not atomic, or within an atomic call

@@ -65,7 +65,7 @@ public final class TransactionUnit implements PendingUnit {
     }
 
     /** As the other {@code begin}, for a method that is not atomic. The first atomic call sets the lock timeout. */
-    static void join(CheckpointGate gate) {
+    public static void join(CheckpointGate gate) {
         Environment environment = Environment.current();
         OuterTransaction transaction = Deciders.of(environment).surrounding(gate.site());
         if (transaction != null) {

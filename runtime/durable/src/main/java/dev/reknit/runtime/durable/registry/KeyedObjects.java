@@ -1,8 +1,10 @@
 package dev.reknit.runtime.durable.registry;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.KeyConstructors;
@@ -12,8 +14,12 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.ObjectHome;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.durable.outbox.OutboxSweep;
+import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.Stores;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.Objects;
@@ -133,14 +139,29 @@ public final class KeyedObjects {
 
     /** Removes an object, at once or with the transaction of this thread; returns whether it existed. */
     public boolean remove(Object key) {
-        AtomicUnit unit = UndoLog.current() == null ? null : AtomicUnit.current();
-        if (unit == null) {
-            CheckpointWriter.checkOutsideCalls();
-        }
         ObjectHome home = durables.home(type);
+        if (runningUnit() == null) {
+            CheckpointWriter.checkOutsideCalls();
+            if (joinsTransactions()) {
+                TransactionUnit.join(
+                        CheckpointGate.ofAttempts(MethodHandles.lookup(), "remove", "(Ljava/lang/Object;)Z", false));
+            }
+        }
+        AtomicUnit unit = runningUnit();
         return unit == null
                 ? home.remove(type, identity(key))
                 : home.removeInUnit(identity(key), unit, () -> get(key, null, false));
+    }
+
+    private static @Nullable AtomicUnit runningUnit() {
+        return UndoLog.current() == null ? null : AtomicUnit.current();
+    }
+
+    /** As for calls, this excludes Reknit's own objects, and the code of a factory. */
+    private boolean joinsTransactions() {
+        return !StoreChoice.class.isAssignableFrom(type.type())
+                && !Activation.isActive()
+                && Stores.of(Environment.current()).joinsTransactions(type.store());
     }
 
     /** Returns the identity for a key or its text. */
