@@ -49,6 +49,7 @@ final class Project {
     private final List<String> declared = new ArrayList<>();
     private String codecs = "";
     private String log = "";
+    private boolean isVerified = true;
 
     Project(Way way, Path folder) throws IOException {
         this.way = way;
@@ -58,6 +59,12 @@ final class Project {
     /** Registers a codec of the next module as a service. */
     Project codec(String name) {
         codecs += name + "\n";
+        return this;
+    }
+
+    /** Runs without verification, as in production. */
+    Project unverified() {
+        isVerified = false;
         return this;
     }
 
@@ -153,7 +160,10 @@ final class Project {
 
     /** As {@link #run}, for a program that may log errors. */
     List<String> runDespiteErrors(String main, String... arguments) throws IOException, InterruptedException {
-        ChildJvm jvm = ChildJvm.java().options("-Dreknit/verify=strict").classPath(join(classPath()));
+        ChildJvm jvm = ChildJvm.java().classPath(join(classPath()));
+        if (isVerified) {
+            jvm.options("-Dreknit/verify=strict");
+        }
         if (way == Way.AGENT) {
             jvm.options(
                     "-javaagent:" + System.getProperty("reknit.libraries.agent") + "=" + String.join(",", declared));

@@ -367,7 +367,7 @@ public final class StateTypes {
         if (!same || now.contents() != then.contents()) {
             throw new StateReadException("The saved state has " + then.name() + " as " + then.kind() + " with "
                     + then.contents() + "; the class is " + now.kind() + " with " + now.contents()
-                    + " now. Give the new class another name.");
+                    + " now. Restore the former class, and give the new class another name.");
         }
         return serializer;
     }
@@ -393,7 +393,8 @@ public final class StateTypes {
         return new StateReadException("The saved state has an object of the class " + name
                 + ", which is not among the allowed classes of this state. If the class was renamed or moved, give"
                 + " it @FormerNames(\"" + name
-                + "\"); if it is not reachable by the declared types of fields, declare it.");
+                + "\"); if it is not reachable by the declared types of fields, declare it. If a library has"
+                + " dropped it, start with the former version, and move the values to a type of your own.");
     }
 
     private @Nullable Class<?> array(String name) {

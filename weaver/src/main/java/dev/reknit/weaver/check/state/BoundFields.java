@@ -70,7 +70,7 @@ final class BoundFields extends MethodVisitor {
                     at,
                     "has a constructor that binds something to the object in " + each
                             + ", which recovery replaces, so writes to the original are lost; make the field"
-                            + " final, or bind it in a method with @AfterRecovery");
+                            + " final, or bind it in a method with @AfterRecovery that the constructor calls, too");
         }
     }
 

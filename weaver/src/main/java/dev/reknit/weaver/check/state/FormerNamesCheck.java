@@ -24,7 +24,7 @@ public final class FormerNamesCheck implements Check {
             }
         }
         FieldModel field = subject.field();
-        if (field == null) {
+        if (field == null || mayBeSavedByName(field)) {
             return;
         }
         if (!State.has(field)) {
@@ -36,6 +36,14 @@ public final class FormerNamesCheck implements Check {
                 checkAgainst(each, names, subject, problems);
             }
         }
+    }
+
+    /** Returns whether a field may be an enum constant, another constant or a comparator, whose name is saved. */
+    private static boolean mayBeSavedByName(FieldModel field) {
+        return field.isStatic()
+                && field.isFinal()
+                && field.descriptor().startsWith("L")
+                && !field.descriptor().equals("Ljava/lang/String;");
     }
 
     private static void checkAgainst(FieldModel other, List<String> names, Subject subject, Problems problems) {

@@ -28,7 +28,7 @@ final class GivenObjects {
         for (FieldModel each : at.type().fields()) {
             if (State.has(each)
                     && each.annotation(KEY).isEmpty()
-                    && isGiven(each)
+                    && isGiven(at.type(), each)
                     && mayChange(at, Type.getType(each.descriptor()), each.isFinal())) {
                 problems.warning(
                         WeaveCode.STATE_ARGUMENT_OVERWRITTEN,
@@ -41,8 +41,9 @@ final class GivenObjects {
         }
     }
 
-    private boolean isGiven(FieldModel field) {
-        for (MethodModel each : at.type().methods()) {
+    /** Returns whether a constructor assigns one of its arguments to a field. */
+    static boolean isGiven(ClassModel type, FieldModel field) {
+        for (MethodModel each : type.methods()) {
             boolean gives = each.name().equals("<init>")
                     && each.writes().stream()
                             .anyMatch(write -> write.isGiven() && write.field().equals(field.name()));

@@ -468,16 +468,16 @@ final class DurableCases {
     @Expect({
         "warning: @Checkpointed: has a constructor that binds something to the object in viewed,"
                 + " which recovery replaces, so writes to the original are lost; make the field final, or"
-                + " bind it in a method with @AfterRecovery",
+                + " bind it in a method with @AfterRecovery that the constructor calls, too",
         "warning: @Checkpointed: has a constructor that binds something to the object in wrapped,"
                 + " which recovery replaces, so writes to the original are lost; make the field final, or"
-                + " bind it in a method with @AfterRecovery",
+                + " bind it in a method with @AfterRecovery that the constructor calls, too",
         "warning: @Checkpointed: has a constructor that binds something to the object in heard,"
                 + " which recovery replaces, so writes to the original are lost; make the field final, or"
-                + " bind it in a method with @AfterRecovery",
+                + " bind it in a method with @AfterRecovery that the constructor calls, too",
         "warning: @Checkpointed: has a constructor that binds something to the object in counted,"
                 + " which recovery replaces, so writes to the original are lost; make the field final, or"
-                + " bind it in a method with @AfterRecovery"
+                + " bind it in a method with @AfterRecovery that the constructor calls, too"
     })
     @SuppressWarnings({"FieldCanBeFinal", "UnusedVariable", "FutureReturnValueIgnored"})
     static class Bound {

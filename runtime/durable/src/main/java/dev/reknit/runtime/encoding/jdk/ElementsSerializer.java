@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.jdk;
 
+import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -10,6 +11,7 @@ import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.state.collections.TableLength;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /** The serializer of a JDK collection: its construction parameters, then its elements in order. */
@@ -95,7 +97,7 @@ public final class ElementsSerializer extends Serializer {
         Collection<@Nullable Object> collection = (Collection<@Nullable Object>) made;
         int count = index;
         while (!from.atEnd() && !(asks && from.mustWait())) {
-            collection.add(from.takeReference());
+            add(collection, from.takeReference());
             count++;
         }
         return count;
@@ -109,10 +111,25 @@ public final class ElementsSerializer extends Serializer {
             boolean added = from.takeBoolean();
             Object element = from.takeReference();
             if (added) {
-                collection.add(element);
+                add(collection, element);
             } else {
                 collection.remove(element);
             }
+        }
+    }
+
+    private static void add(Collection<@Nullable Object> collection, @Nullable Object element) {
+        try {
+            collection.add(element);
+        } catch (IllegalStateException e) {
+            if (collection instanceof BlockingQueue<?> queue && queue.remainingCapacity() == 0) {
+                throw new StateReadException(
+                        "A final field refers to a " + queue.getClass().getSimpleName() + " with the capacity "
+                                + queue.size() + ", and the saved state has more elements for it. Raise the capacity"
+                                + " in the constructor, or make the field not final.",
+                        e);
+            }
+            throw e;
         }
     }
 }

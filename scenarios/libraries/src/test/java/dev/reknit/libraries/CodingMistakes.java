@@ -1,0 +1,480 @@
+package dev.reknit.libraries;
+
+import static dev.reknit.libraries.Mistake.COUNT;
+import static dev.reknit.libraries.Mistake.STEP;
+import static dev.reknit.libraries.Mistake.caller;
+import static dev.reknit.libraries.Mistake.durable;
+import static dev.reknit.libraries.Mistake.of;
+import static dev.reknit.libraries.Mistake.plain;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The mistakes that a build or a call reports, with their remedies. */
+final class CodingMistakes {
+    private static final String UNDO = COUNT
+            + "@Checkpointed void fail() { n += 10; throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException expected) { n++; } } ";
+    private static final String LATER =
+            "public CompletableFuture<Integer> later() { return CompletableFuture.completedFuture(n++); }";
+    private static final String WRITE = "java.nio.file.Files.writeString(java.nio.file.Path.of(\"note.txt\"), \"a\");";
+    private static final String CELLS =
+            "static class Cell { int n; } Object show() { return cell.n; } @Journaled void step() { alias.n++; } ";
+    private static final String OWNED =
+            "static class Cell { int n; } final Cell cell = new Cell(); Cell cell() { return cell; } Object show() { return cell.n; } ";
+    private static final String DRAWS = COUNT
+            + "final Random random = new Random(1), other = new Random(2); void step() { draw(); add(); } @Checkpointed void add() { n += 1 + random.nextInt(1); } @Checkpointed void draw() { %s for (int i = 0; i < 5_000_000; i++) { random.nextInt(); } }";
+    private static final String ALL =
+            "final List<Object> all = new ArrayList<>(); Object show() { return all.size(); } ";
+
+    /** The mistakes that the weaver reports. */
+    static final List<Mistake> OF_BUILD = Stream.of(
+                    of(
+                            "Secure",
+                            durable(STEP
+                                    + "final java.security.SecureRandom random = new java.security.SecureRandom();"),
+                            "ERROR|make Self.random static or @Ephemeral",
+                            "2",
+                            durable(
+                                    COUNT
+                                            + "static final java.security.SecureRandom random = new java.security.SecureRandom(); @Journaled void step() { n += 1 + random.nextInt(1); }"),
+                            durable(
+                                    COUNT
+                                            + "@Ephemeral final java.security.SecureRandom random = new java.security.SecureRandom(); @Journaled void step() { n += 1 + random.nextInt(1); }")),
+                    of(
+                            "Service",
+                            durable(
+                                    STEP
+                                            + "final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus();"),
+                            "ERROR|Self.bus.executor|make Self.bus @Ephemeral or transient",
+                            "2",
+                            durable(
+                                    COUNT
+                                            + "@Ephemeral final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus(); @Journaled void step() { bus.post(n++); }"),
+                            durable(
+                                    COUNT
+                                            + "transient final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus(); @Journaled void step() { bus.post(n++); }")),
+                    of(
+                            "Inherited",
+                            "@Checkpointed class Self extends Thread { " + STEP + "}",
+                            "ERROR|move the state into a class of its own",
+                            "2",
+                            caller("data.step();", STEP).replace("class Self", "class Self extends Thread")),
+                    of(
+                            "Parameter",
+                            plain(UNDO + "@Checkpointed(arguments = true) void read(java.io.Reader in) { }"),
+                            "ERROR|change parameter 1, or leave arguments = false",
+                            "1",
+                            plain(UNDO + "@Checkpointed(arguments = true) void read(StringBuilder in) { }"),
+                            plain(UNDO + "@Checkpointed void read(java.io.Reader in) { }")),
+                    of(
+                            "Static",
+                            plain("@Checkpointed static void fail() { }"),
+                            "ERROR|make it an instance method, or remove",
+                            "1",
+                            plain(UNDO)),
+                    of(
+                            "Stage",
+                            plain(COUNT + "@Checkpointed " + LATER),
+                            "ERROR|annotate a method that returns when the change is done",
+                            "1",
+                            plain(
+                                    UNDO
+                                            + "CompletableFuture<Void> later() { return CompletableFuture.runAsync(this::step); }")),
+                    of(
+                            "DurableStage",
+                            durable(COUNT + LATER),
+                            "ERROR|move it to another class",
+                            "2",
+                            caller("CompletableFuture.runAsync(data::step).join();", STEP)),
+                    of(
+                            "JournaledStage",
+                            durable(COUNT + "@Journaled " + LATER),
+                            "ERROR|would not be in the journal|annotate a method that returns",
+                            "2",
+                            caller("CompletableFuture.runAsync(data::step).join();", STEP)),
+                    of(
+                            "AtomicStage",
+                            durable(COUNT + "@Atomic " + LATER),
+                            "ERROR|later rolled back|annotate a method that returns",
+                            "2",
+                            caller(
+                                    "CompletableFuture.runAsync(data::step).join();",
+                                    COUNT + "@Atomic void step() { n++; }")),
+                    of(
+                            "NoParameters",
+                            plain(COUNT + "@Checkpointed(arguments = true) void fail() { n++; }"),
+                            "WARNING|has no parameters; remove it",
+                            "1",
+                            plain(UNDO)),
+                    of(
+                            "ReadOnly",
+                            plain(COUNT + "@Checkpointed(readOnly = true) int get() { return n; }"),
+                            "ERROR|put @Checkpointed on the class",
+                            "2",
+                            durable(STEP + "@Checkpointed(readOnly = true) int get() { return n; }")),
+                    of(
+                            "ReadOnlyClass",
+                            durable("readOnly = true", STEP),
+                            "ERROR|move it to those that only read",
+                            "2",
+                            durable(
+                                    "int n; @Checkpointed(readOnly = true) Object show() { return n; } @Journaled void step() { n++; }")),
+                    of(
+                            "OfObjects",
+                            durable(STEP + "@Checkpointed(keep = 3) void other() { }"),
+                            "ERROR|move it to the annotation of the class, or remove it",
+                            "2",
+                            durable("keep = 3", STEP + "@Checkpointed void other() { }"),
+                            durable(STEP + "@Checkpointed void other() { }")),
+                    of(
+                            "Unjournaled",
+                            durable(STEP + "public void add() { n++; }"),
+                            "WARNING|annotate it, too",
+                            "2",
+                            caller("data.add();", STEP + "@Journaled public void add() { n++; }")),
+                    of(
+                            "Delegating",
+                            durable(STEP + "Self() { this(0); n = 5; } Self(int unused) { }"),
+                            "ERROR|pass it to the constructor that is called",
+                            "7",
+                            durable(STEP + "Self() { this(5); } Self(int first) { n = first; }")),
+                    of(
+                            "Recorded",
+                            plain("@Checkpointed record Data(int n) { }"),
+                            "ERROR|no mutable instances; annotate a class",
+                            "2",
+                            durable(
+                                    "record Data(int n) { } Data data = new Data(0); Object show() { return data.n(); } @Journaled void step() { data = new Data(data.n() + 1); }")),
+                    of(
+                            "Local",
+                            plain("void step() { @Checkpointed class Data { int n; } }"),
+                            "ERROR|make it a top-level or static nested class",
+                            "2",
+                            durable(STEP),
+                            caller("data.step();", STEP)),
+                    of("Blank", durable("store = \"\"", STEP), "ERROR|or leave it out", "2", durable(STEP)),
+                    of(
+                            "Claimed",
+                            durable(
+                                    STEP
+                                            + "@FormerNames(\"com.acme.Old\") static class A { } @FormerNames(\"com.acme.Old\") static class B { } A a; B b;"),
+                            "ERROR|remove the name from one @FormerNames",
+                            "2",
+                            durable(
+                                    STEP
+                                            + "@FormerNames(\"com.acme.Old\") static class A { } static class B { } A a = new A(); B b = new B();")),
+                    of(
+                            "Twice",
+                            durable(STEP + "@FormerNames(\"old\") int a; @FormerNames(\"old\") int b;"),
+                            "ERROR|remove it from one of the two",
+                            "2",
+                            durable(STEP + "@FormerNames(\"old\") int a; int b;")),
+                    of(
+                            "Invalid",
+                            durable(STEP + "@FormerNames(\"a b\") int a;"),
+                            "is not a valid name; remove it",
+                            "2",
+                            durable(STEP + "int a;")),
+                    of(
+                            "Unsaved",
+                            durable(STEP + "@FormerNames(\"old\") static int a;"),
+                            "field that is not saved; remove it",
+                            "2",
+                            durable(STEP + "static int a;")),
+                    of(
+                            "StaticEphemeral",
+                            durable(STEP + "@Ephemeral static int a;"),
+                            "on a static field|remove it",
+                            "2",
+                            durable(STEP + "static int a;")),
+                    of("NotDurable", plain(STEP), "ERROR|in no store; annotate the class", "2", durable(STEP)),
+                    of(
+                            "StaticJournaled",
+                            durable("static int n; @Journaled static void step() { n++; }"),
+                            "ERROR|make it an instance method",
+                            "2",
+                            durable(STEP)),
+                    of(
+                            "Combined",
+                            durable(COUNT + "@Checkpointed @Journaled void step() { n++; }"),
+                            "ERROR|remove @Checkpointed from the method",
+                            "2",
+                            durable(STEP)),
+                    of(
+                            "AtomicCombined",
+                            durable(COUNT + "@Checkpointed @Atomic void step() { n++; }"),
+                            "ERROR|remove @Checkpointed from the method",
+                            "2",
+                            durable(COUNT + "@Atomic void step() { n++; }")),
+                    of(
+                            "AtomicJournaled",
+                            durable(COUNT + "@Journaled @Atomic void step() { n++; }"),
+                            "ERROR|remove @Journaled",
+                            "2",
+                            durable(COUNT + "@Atomic void step() { n++; }")),
+                    of(
+                            "Code",
+                            durable(
+                                    "journal = JournalMode.CALLS",
+                                    COUNT + "@Journaled void add(Runnable task) { n++; }"),
+                            "ERROR|pass its data instead",
+                            "2",
+                            durable(
+                                    "journal = JournalMode.CALLS",
+                                    COUNT + "@Journaled void add(int more) { n += more; } void step() { add(1); }")),
+                    of(
+                            "SameName",
+                            durable(
+                                    "journal = JournalMode.CALLS",
+                                    STEP + "@Journaled(name = \"step\") void other() { n--; }"),
+                            "ERROR|give one of them another name",
+                            "2",
+                            durable(
+                                    "journal = JournalMode.CALLS",
+                                    STEP + "@Journaled(name = \"back\") void other() { n--; }")),
+                    of(
+                            "KeyOfPlain",
+                            plain("@Key final String id = \"a\";"),
+                            "ERROR|annotate the class, or remove this",
+                            "2",
+                            durable(STEP + "@Key final String id = \"a\";")),
+                    of(
+                            "KeyNotFinal",
+                            durable(STEP + "@Key String id = \"a\";"),
+                            "ERROR|make it a final instance field",
+                            "2",
+                            durable(STEP + "@Key final String id = \"a\";")),
+                    of(
+                            "KeyType",
+                            durable(STEP + "@Key final Object id = 1;"),
+                            "ERROR|no unique string form; use one of",
+                            "2",
+                            durable(STEP + "@Key final long id = 1;")),
+                    of(
+                            "TwoKeys",
+                            durable(STEP + "@Key final String a = \"a\"; @Key final String b = \"b\";"),
+                            "ERROR|use one key, combining both",
+                            "2",
+                            durable(
+                                    STEP
+                                            + "final String a = \"a\"; final String b = \"b\"; @Key final String id = a + \"/\" + b;")),
+                    of(
+                            "Bound",
+                            durable(CELLS + "Cell cell = new Cell(); transient Cell alias = cell;"),
+                            "WARNING|make the field final, or bind it in a method with @AfterRecovery that the constructor calls",
+                            "2",
+                            durable(CELLS + "final Cell cell = new Cell(); transient Cell alias = cell;"),
+                            durable(
+                                    CELLS
+                                            + "Cell cell = new Cell(); transient Cell alias; Self() { bind(); } @AfterRecovery private void bind() { alias = cell; }")),
+                    of(
+                            "GivenService",
+                            durable(
+                                    STEP
+                                            + "static class Cell { int n; } final Cell cell; Self() { this(new Cell()); } Self(Cell given) { cell = given; }"),
+                            "WARNING|@Ephemeral if it is a service",
+                            "1",
+                            durable(
+                                    "static class Cell { int n; } @Ephemeral final Cell cell; int n; Self() { this(new Cell()); } Self(Cell given) { cell = given; } Object show() { return cell.n; } @Journaled void step() { n++; cell.n++; }")),
+                    of(
+                            "GivenState",
+                            durable(
+                                    STEP
+                                            + "static class Cell { int n; } final Cell cell; Self(Cell given) { cell = given; }"),
+                            "WARNING|create the object in the constructor",
+                            "2",
+                            durable(
+                                    "static class Cell { int n; } final Cell cell; Self() { cell = new Cell(); } Object show() { return cell.n; } @Journaled void step() { cell.n++; }")),
+                    of(
+                            "Constant",
+                            durable(
+                                    COUNT
+                                            + "enum Kind { A; int uses; } Kind kind = Kind.A; @Journaled void step() { n++; kind.uses++; }"),
+                            "WARNING|or mark it @Ephemeral",
+                            "2",
+                            durable(
+                                    COUNT
+                                            + "enum Kind { A; @Ephemeral int uses; } Kind kind = Kind.A; @Journaled void step() { n++; kind.uses++; }")),
+                    of(
+                            "Scratch",
+                            durable(STEP + "java.nio.ByteBuffer buffer;"),
+                            "WARNING|make them @Ephemeral if they hold no data",
+                            "2",
+                            durable(
+                                    STEP
+                                            + "@Ephemeral final java.nio.ByteBuffer buffer = java.nio.ByteBuffer.allocate(1);")),
+                    of(
+                            "Filled",
+                            durable(
+                                    COUNT
+                                            + "final transient List<Integer> recent = new ArrayList<>(); @Journaled void step() { recent.add(n++); }"),
+                            "WARNING|set journal = EFFECTS if they may be lost",
+                            "2",
+                            durable(
+                                    "journal = JournalMode.EFFECTS",
+                                    COUNT
+                                            + "@Ephemeral final transient List<Integer> recent = new ArrayList<>(); @Journaled void step() { recent.add(n++); }")),
+                    of(
+                            "Callback",
+                            durable(STEP + "Runnable task;"),
+                            "WARNING|or make Self.task @Ephemeral or transient",
+                            "2",
+                            durable(
+                                    COUNT
+                                            + "@Ephemeral Runnable task = () -> { }; @Journaled void step() { n++; task.run(); }"),
+                            durable(
+                                    COUNT
+                                            + "transient Runnable task = () -> { }; @Journaled void step() { n++; task.run(); }")),
+                    of(
+                            "Reflecting",
+                            durable(
+                                    "static class Cell { int n; } Cell cell = new Cell(); @Journaled void step() throws Exception { Cell.class.getDeclaredField(\"n\").set(cell, 1); }"),
+                            "WARNING|or call setters",
+                            "2",
+                            durable(
+                                    "static class Cell { int n; void set(int to) { n = to; } } Cell cell = new Cell(); Object show() { return cell.n; } @Journaled void step() { cell.set(cell.n + 1); }")),
+                    of(
+                            "Threads",
+                            durable(COUNT + "@Atomic void step() { n++; CompletableFuture.runAsync(() -> { }); }"),
+                            "WARNING|do that work in this thread, or when the call has returned",
+                            "2",
+                            durable(COUNT + "@Atomic void step() { Runnable work = () -> n++; work.run(); }"),
+                            caller(
+                                    "data.step(); CompletableFuture.runAsync(data::show).join();",
+                                    COUNT + "@Atomic void step() { n++; }")),
+                    of(
+                            "Writing",
+                            durable(COUNT + "@Atomic void step() throws Exception { n++; " + WRITE + " }"),
+                            "ERROR|change them when the call has returned",
+                            "2",
+                            caller("data.step(); " + WRITE, COUNT + "@Atomic void step() { n++; }")))
+            .flatMap(List::stream)
+            .toList();
+
+    /** The mistakes that a call throws or logs. */
+    static final List<Mistake> OF_CALLS = Stream.of(
+                    of(
+                            "Changing",
+                            durable(COUNT + "@Checkpointed(readOnly = true) void step() { n++; }"),
+                            "Make the change in another method, or remove readOnly",
+                            "2",
+                            caller(
+                                    "data.look(); data.step();",
+                                    STEP + "@Checkpointed(readOnly = true) int look() { return n; }"),
+                            caller(
+                                    "data.step(); Checkpoints.checkpoint(data);",
+                                    COUNT + "@Checkpointed void step() { n++; }")),
+                    of(
+                            "Enclosed",
+                            plain(COUNT + "@Checkpointed void step() { add(); } @Atomic void add() { n++; }"),
+                            "Make that method @Atomic, too, or call this one from outside",
+                            "1",
+                            plain(COUNT + "@Atomic void step() { add(); } @Atomic void add() { n++; }"),
+                            plain(
+                                    COUNT
+                                            + "void step() { look(); add(); } @Checkpointed void look() { } @Atomic void add() { n++; }")),
+                    of(
+                            "Resource",
+                            plain(UNDO + "Object in = new java.io.StringReader(\"\");"),
+                            "StringReader|Annotate the field with @Ephemeral, or make it transient",
+                            "1",
+                            plain(UNDO + "@Ephemeral Object in = new java.io.StringReader(\"\");"),
+                            plain(UNDO + "transient Object in = new java.io.StringReader(\"\");")),
+                    of(
+                            "ListView",
+                            plain(
+                                    "transient final List<Integer> all = new Vector<>(); final List<Integer> view = Collections.unmodifiableList(all); Object show() { return view.size(); } @Checkpointed void fail() { all.add(view.size()); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }"),
+                            "StateRestoreException|keep that collection in a field as well",
+                            "0",
+                            plain(
+                                    "final List<Integer> all = new Vector<>(); final List<Integer> view = Collections.unmodifiableList(all); Object show() { return view.size(); } @Checkpointed void fail() { all.add(view.size()); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }")),
+                    of(
+                            "MapView",
+                            plain(
+                                    "transient final Map<Integer, Integer> all = new Hashtable<>(); final Map<Integer, Integer> view = Collections.unmodifiableMap(all); Object show() { return view.size(); } @Checkpointed void fail() { all.put(view.size(), 0); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }"),
+                            "StateRestoreException|keep that map in a field as well",
+                            "0",
+                            plain(
+                                    "final Map<Integer, Integer> all = new Hashtable<>(); final Map<Integer, Integer> view = Collections.unmodifiableMap(all); Object show() { return view.size(); } @Checkpointed void fail() { all.put(view.size(), 0); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }")),
+                    of(
+                            "Strict",
+                            durable(
+                                    ALL
+                                            + "@Journaled void step() { Calendar day = new GregorianCalendar(2000, 12, 1); day.setLenient(false); all.add(day); }"),
+                            "set a valid date",
+                            "2",
+                            durable(
+                                    ALL
+                                            + "@Journaled void step() { Calendar day = new GregorianCalendar(2000, 11, 1); day.setLenient(false); all.add(day); }")),
+                    of(
+                            "Hidden",
+                            durable(
+                                    ALL
+                                            + "@Journaled void step() { Runnable task = () -> { }; all.add(task.getClass()); }"),
+                            "use a named class",
+                            "2",
+                            durable(ALL + "@Journaled void step() { all.add(Runnable.class); }")),
+                    of(
+                            "Separate",
+                            caller(
+                                    "data.add(new Data.Other(\"a\", 0));",
+                                    ALL
+                                            + "@Checkpointed static class Other { @Key final String id; Other(String id, int unused) { this.id = id; } } Other unused; @Journaled void add(Other other) { all.add(other); }"),
+                            "mark the field @Ephemeral, or keep its key",
+                            "2",
+                            caller(
+                                    "data.add(new Data.Other(\"a\", 0));",
+                                    COUNT
+                                            + "@Checkpointed static class Other { @Key final String id; Other(String id, int unused) { this.id = id; } } @Ephemeral Other last; @Journaled void add(Other other) { last = other; n++; }"),
+                            caller(
+                                    "data.add(new Data.Other(\"a\", 0));",
+                                    ALL
+                                            + "@Checkpointed static class Other { @Key final String id; Other(String id, int unused) { this.id = id; } } @Journaled void add(Other other) { all.add(other.id); }")),
+                    of(
+                            "Argument",
+                            durable(
+                                    "journal = JournalMode.CALLS",
+                                    COUNT
+                                            + "@Journaled void add(Object more) { n++; } void step() { add((Runnable) () -> { }); }"),
+                            "pass data",
+                            "2",
+                            durable(
+                                    "journal = JournalMode.CALLS",
+                                    COUNT + "@Journaled void add(Object more) { n++; } void step() { add(1); }")),
+                    of(
+                            "Unwritable",
+                            durable(
+                                    COUNT
+                                            + "org.parts.Unwritable part; @Journaled void step() { part = new org.parts.Unwritable(); }"),
+                            "copy its contents into a supported type, or mark the field @Ephemeral",
+                            "2",
+                            durable(COUNT + "@Journaled void step() { n += new org.parts.Unwritable().size(); }"),
+                            durable(
+                                    COUNT
+                                            + "@Ephemeral org.parts.Unwritable part; @Journaled void step() { part = new org.parts.Unwritable(); n += part.size(); }")),
+                    of(
+                            "Closed",
+                            caller("var cell = data.cell(); Checkpoints.release(data); cell.n++;", OWNED),
+                            "CHANGE_AFTER_CLOSE|let callers finish",
+                            "2",
+                            caller("var cell = data.cell(); cell.n++; Checkpoints.release(data);", OWNED)),
+                    of(
+                            "Released",
+                            caller("Checkpoints.release(data); data.step();", STEP),
+                            "construct another object to continue",
+                            "2",
+                            plain(
+                                    "Object show() { return next.show(); } Data next; void step() { Checkpoints.release(new Data()); next = new Data(); next.step(); } @Checkpointed static class Data { "
+                                            + STEP + "}")),
+                    of(
+                            "Gaussian",
+                            plain(DRAWS.formatted("random.nextGaussian();")),
+                            "call nextGaussian once more, or use a separate Random",
+                            "1",
+                            plain(DRAWS.formatted("random.nextGaussian(); random.nextGaussian();")),
+                            plain(DRAWS.formatted("other.nextGaussian();"))))
+            .flatMap(List::stream)
+            .toList();
+
+    private CodingMistakes() {}
+}
