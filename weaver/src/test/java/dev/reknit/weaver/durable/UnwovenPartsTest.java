@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Recovery after a build that has left one class of the saved state unwoven. */
+/** Recovery after a build that has left one class of the saved state unwoven, so that it is saved as a library class. */
 @Tag("integration")
 class UnwovenPartsTest {
     private static final String PARTS = """
@@ -103,6 +104,10 @@ class UnwovenPartsTest {
         }
     }
 
+    /** Woven classes call their superclasses, and no declared type allows the class of an {@code Object}. */
+    private static final Set<Shop> NEED_WEAVING = Set.of(
+            Shop.AS_OBJECT, Shop.SUPERCLASS, Shop.LAZY_SUPERCLASS, Shop.STATELESS_SUPERCLASS, Shop.OWN_SUPERCLASS);
+
     @TempDir
     private static Path build;
 
@@ -133,14 +138,14 @@ class UnwovenPartsTest {
 
     @ParameterizedTest
     @EnumSource
-    void fromCheckpoint_isRejectedUntilWovenAgain(Shop shop) throws Exception {
-        assertRejectedUntilWovenAgain(shop, true);
+    void fromCheckpoint_losesNothing(Shop shop) throws Exception {
+        assertNothingIsLost(shop, true);
     }
 
     @ParameterizedTest
     @EnumSource
-    void fromJournal_isRejectedUntilWovenAgain(Shop shop) throws Exception {
-        assertRejectedUntilWovenAgain(shop, false);
+    void fromJournal_losesNothing(Shop shop) throws Exception {
+        assertNothingIsLost(shop, false);
     }
 
     @Test
@@ -153,10 +158,37 @@ class UnwovenPartsTest {
         }
     }
 
-    private void assertRejectedUntilWovenAgain(Shop shop, boolean checkpoint) throws Exception {
+    private void assertNothingIsLost(Shop shop, boolean checkpoint) throws Exception {
         callTwiceAndCrash(shop, checkpoint);
 
         install(shop, "compiled", "classes");
+        if (NEED_WEAVING.contains(shop)) {
+            assertRejectedUntilWovenAgain(shop);
+            return;
+        }
+        if (shop == Shop.OPEN_FIELD) {
+            // Recovery succeeds, but the woven write to the field cannot be linked.
+            try (Program program = new Program("crashed")) {
+                assertThatThrownBy(program.construct(shop)::getAsInt).isInstanceOf(NoSuchMethodError.class);
+            }
+            install(shop, "woven", "classes");
+            callAndCrash(shop, "crashed", 3);
+            return;
+        }
+        callAndCrash(shop, "crashed", 3);
+        callAndCrash(shop, "after 3", 4);
+        install(shop, "woven", "classes");
+        callAndCrash(shop, "after 4", 5);
+    }
+
+    private void callAndCrash(Shop shop, String store, int expected) throws Exception {
+        try (Program program = new Program(store)) {
+            assertThat(program.construct(shop).getAsInt()).isEqualTo(expected);
+            copy(folder.resolve(store), folder.resolve("after " + expected));
+        }
+    }
+
+    private void assertRejectedUntilWovenAgain(Shop shop) throws Exception {
         try (Program program = new Program("crashed")) {
             Checkpoints.keys(program.loader.loadClass("shop.Keyed")); // opens the store, which logs the start
             Map<Path, String> before = contents(folder.resolve("crashed"));

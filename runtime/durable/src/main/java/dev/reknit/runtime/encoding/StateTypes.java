@@ -111,7 +111,6 @@ public final class StateTypes {
      * through their fields.
      */
     public static StateTypes ofDurable(Class<?> root, Collection<String> names) {
-
         StateTypes types = of(root.getClassLoader(), names);
         return new StateTypes(types.loader, types.owners, types.declared, types.byName, root);
     }
@@ -381,7 +380,8 @@ public final class StateTypes {
     public StateReadException unknown(String name) {
         try {
             Class<?> type = Class.forName(name, false, loader);
-            if (owners != StateOwners.NONE && UnwovenParts.isUnwoven(type)) {
+            if (owners != StateOwners.NONE
+                    && (UnwovenParts.isUnwoven(type) || (root != null && UnwovenParts.isLeftOut(type, root)))) {
                 return UnwovenParts.failure(type);
             }
         } catch (ClassNotFoundException | LinkageError gone) {

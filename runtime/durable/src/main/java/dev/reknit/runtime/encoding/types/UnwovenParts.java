@@ -24,12 +24,27 @@ public final class UnwovenParts {
 
     /** Returns whether a type is a named application class that is not woven and cannot be saved in any other way. */
     public static boolean isUnwoven(Class<?> type) {
+        return lacksWeaving(type) && Serializers.of(type) instanceof RefusedSerializer;
+    }
+
+    /**
+     * Returns whether a class is in the jar or folder of a durable class, and is neither woven nor has a codec. It may
+     * be saved as a library class, so this only explains a failure.
+     */
+    public static boolean isLeftOut(Class<?> type, Class<?> durable) {
+        return Objects.equals(source(type), source(durable))
+                && lacksWeaving(type)
+                && !type.isEnum()
+                && !type.isArray()
+                && !(Serializers.of(type) instanceof CodecSerializer);
+    }
+
+    private static boolean lacksWeaving(Class<?> type) {
         return !StateTypes.isPlatform(type)
                 && type.getCanonicalName() != null
                 && !type.isInterface()
                 && !type.isRecord()
-                && Arrays.stream(type.getInterfaces()).noneMatch(Saveable.class::isAssignableFrom)
-                && Serializers.of(type) instanceof RefusedSerializer;
+                && Arrays.stream(type.getInterfaces()).noneMatch(Saveable.class::isAssignableFrom);
     }
 
     public static StateReadException failure(Class<?>... types) {
@@ -60,12 +75,12 @@ public final class UnwovenParts {
         Set<Class<?>> unwoven = new LinkedHashSet<>();
         addUnwoven(root.getClass(), root, unwoven);
         declared.forEach(each -> addUnwoven(each, root, unwoven));
-        if (unwoven.isEmpty()) {
-            return;
-        }
         if (failure == null || failure instanceof StateRecoveryException) {
-            checkReachable(root, unwoven);
-        } else if (lacksWovenMember(failure) || lacksWovenMember(failure.getCause())) {
+            unwoven.removeIf(each -> !isUnwoven(each));
+            if (!unwoven.isEmpty()) {
+                checkReachable(root, unwoven);
+            }
+        } else if (!unwoven.isEmpty() && (lacksWovenMember(failure) || lacksWovenMember(failure.getCause()))) {
             StateReadException explained = failure(unwoven.toArray(Class<?>[]::new));
             explained.addSuppressed(failure);
             throw explained;
@@ -76,7 +91,7 @@ public final class UnwovenParts {
         List<Class<?>> found = new ArrayList<>();
         Class<?> level = type;
         for (; level != null && Objects.equals(source(level), source(root.getClass())); level = level.getSuperclass()) {
-            if (isUnwoven(level)) {
+            if (isLeftOut(level, root.getClass())) {
                 found.add(level);
             }
         }
