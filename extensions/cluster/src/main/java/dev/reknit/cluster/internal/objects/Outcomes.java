@@ -146,6 +146,10 @@ public final class Outcomes implements Calls.OutcomeWaits {
         state.with(state.find(object), ObjectState::proposeIfDue);
         try {
             await(object, node.machine().place(), outcome, OPERATION);
+            if (!outcome.isDone()) {
+                // A worker that has just stopped the object notifies its callers before it releases the monitor.
+                state.with(state.find(object), any -> {});
+            }
         } catch (NoQuorumException undecided) {
             if (!outcome.isDone()) {
                 throw new OutcomeUnknownException(

@@ -510,6 +510,9 @@ public final class ObjectState {
                         stop(first, failure);
                     }
                     callers.declineForwarded();
+                    if (stuck != null) {
+                        callers.abandon(replica);
+                    }
                     advanceSoon();
                 }
             }
