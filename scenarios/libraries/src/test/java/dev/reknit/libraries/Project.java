@@ -47,6 +47,7 @@ final class Project {
     private final List<Path> modules = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> declared = new ArrayList<>();
+    private final List<String> options = new ArrayList<>();
     private String codecs = "";
     private String log = "";
     private boolean isVerified = true;
@@ -59,6 +60,12 @@ final class Project {
     /** Registers a codec of the next module as a service. */
     Project codec(String name) {
         codecs += name + "\n";
+        return this;
+    }
+
+    /** Adds options of the JVM to later runs. */
+    Project options(String... more) {
+        options.addAll(List.of(more));
         return this;
     }
 
@@ -112,9 +119,9 @@ final class Project {
 
     private Map<String, byte[]> weave(SortedMap<String, byte[]> files, Path classes, boolean isState)
             throws IOException {
-        WeaveOptions options = new WeaveOptions(List.of(), List.of(), List.of(), true, true, false, isState);
+        WeaveOptions weaving = new WeaveOptions(List.of(), List.of(), List.of(), true, true, false, isState);
         WovenProject woven =
-                ProjectWeaver.weave(files, new ProjectInputs(folder, classes, classPath(), modules, true, options));
+                ProjectWeaver.weave(files, new ProjectInputs(folder, classes, classPath(), modules, true, weaving));
         assertThat(woven.failures()).isEmpty();
         woven.report()
                 .classes()
@@ -161,6 +168,7 @@ final class Project {
     /** As {@link #run}, for a program that may log errors. */
     List<String> runDespiteErrors(String main, String... arguments) throws IOException, InterruptedException {
         ChildJvm jvm = ChildJvm.java().classPath(join(classPath()));
+        options.forEach(jvm::options);
         if (isVerified) {
             jvm.options("-Dreknit/verify=strict");
         }
