@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The agent's state for one application class loader, which it holds weakly. Thread-safe. */
 final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope {
     private static final String ANNOTATION = "dev/reknit/Checkpointed.class";
+    private static final String AGENT = "dev/reknit/agent/ReknitAgent";
 
     private final WeakReference<ClassLoader> loader;
     private final ClassIndex index = new ClassIndex(this);
@@ -111,6 +112,16 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return found.isJar() && bundles(from).contains(found.location())
                 ? new Origin(Origin.Kind.BUNDLE, found.location())
                 : found;
+    }
+
+    /**
+     * Returns whether the application keeps its libraries apart from the jar of a class. That is known if Reknit's
+     * annotations are elsewhere on the class path, and not only in the agent's jar.
+     */
+    boolean hasLibrariesApartFrom(String name, ClassLoader from) {
+        Set<String> others = new HashSet<>(bundles(from));
+        others.remove(Origin.in(from, AGENT).location());
+        return !others.isEmpty() && !others.contains(Origin.in(from, name).location());
     }
 
     /** Returns the locations that contain Reknit's annotations. An application's jar has them if it bundles its libraries. */

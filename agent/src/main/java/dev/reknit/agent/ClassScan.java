@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * even if it loads before its owner.
  *
  * <p>Reading all jars would slow down the start. So the scan reads folders, the classes that the option {@code state}
- * selects, and in jars the parent package of the main class: all of {@code com.acme} for {@code com.acme.shop.Main}.
- * A state class that it misses is saved without tracking, and is reported. The option {@code scan} replaces this
- * choice. Thread-safe: threads that arrive during a scan repeat it, because waiting while they hold the loader's lock
- * could deadlock.
+ * selects, and the jar of the main class unless that may bundle libraries. In other jars, it reads the parent package of
+ * the main class: all of {@code com.acme} for {@code com.acme.shop.Main}. A state class that it misses is saved without
+ * tracking, and is reported. The option {@code scan} replaces this choice. Thread-safe: threads that arrive during a
+ * scan repeat it, because waiting while they hold the loader's lock could deadlock.
  */
 final class ClassScan {
     private static final String SUFFIX = ".class";
@@ -53,7 +53,7 @@ final class ClassScan {
         }
         if (applicationPackage == null && from == ClassLoader.getSystemClassLoader() && raw.mayHaveMain()) {
             String root = applicationPackageOf(name);
-            scan(classPath(), root, options);
+            scan(classPath(), root, loader.hasLibrariesApartFrom(name, from) ? name : null, options);
             applicationPackage = root;
         }
         CodeSource source = domain == null ? null : domain.getCodeSource();
@@ -64,7 +64,7 @@ final class ClassScan {
                 && (location.getPath().endsWith("/") || (root != null && isIn(root, name)))
                 && !seen.contains(location.getPath())) {
             try {
-                scan(List.of(new File(location.toURI())), root, options);
+                scan(List.of(new File(location.toURI())), root, null, options);
             } catch (URISyntaxException | IllegalArgumentException notAFile) {
                 // The location is not scanned, so its classes are woven in the order in which they load.
             }
@@ -84,7 +84,7 @@ final class ClassScan {
         }
         if (hasClass) {
             foundOwner = true; // Rules may make a class checkpointed.
-            scan(folders, null, options);
+            scan(folders, null, null, options);
         }
     }
 
@@ -113,15 +113,19 @@ final class ClassScan {
         return entries;
     }
 
-    /** Surveys the classes of some locations, unless none of them owns state. */
-    private void scan(List<File> locations, @Nullable String root, Options options) {
+    /**
+     * Surveys the classes of some locations, unless none of them owns state.
+     *
+     * @param main a class whose jar is read whole; null for none
+     */
+    private void scan(List<File> locations, @Nullable String root, @Nullable String main, Options options) {
         List<Place> places = new ArrayList<>();
         List<List<String>> names = new ArrayList<>();
         for (File each : locations) {
             if (!scanned.contains(each) && (root != null || each.isDirectory())) {
                 Place place = Place.at(each);
                 List<String> covered = new ArrayList<>();
-                for (String name : place.classes(root == null ? "" : root, options)) {
+                for (String name : place.classes(root == null ? "" : root, main, options)) {
                     if (options.covers(name) && !WeavingTransformer.isReknit(name)) {
                         covered.add(name);
                     }

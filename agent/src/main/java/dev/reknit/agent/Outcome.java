@@ -61,7 +61,7 @@ final class Outcome {
     }
 
     /**
-     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied, idempotency, or saved
+     * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied, idempotency, or
      * state. Problems with rules are logged because a rule is not written beside the code that it affects.
      */
     private void doubtful(ClassLoader loader, Problem problem, ClassReport of) {
@@ -77,6 +77,7 @@ final class Outcome {
         if (problem.message().startsWith("not applied")
                 || code == WeaveCode.IDEMPOTENCY_UNDECLARED
                 || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
+                || code == WeaveCode.STATE_CLASS_UNWOVEN
                 || isAboutSavedState(problem, of)) {
             String reason = code == null
                     ? problem.line()

@@ -65,18 +65,20 @@ final class Place {
      * and of those that the option {@code state} selects.
      *
      * @param inJar ends with a slash; empty for the unnamed package alone
+     * @param main a class whose presence selects all classes of a jar; null for none
      */
-    List<String> classes(String inJar, Options options) {
+    List<String> classes(String inJar, @Nullable String main, Options options) {
         List<String> names = new ArrayList<>();
         if (folder != null) {
             addClasses(folder.toFile(), "", names, MAX_MISSES);
         } else if (jar != null) {
+            boolean isWhole = main != null && jar.getEntry(main.concat(SUFFIX)) != null;
             for (Enumeration<JarEntry> all = jar.entries(); all.hasMoreElements(); ) {
                 String path = all.nextElement().getName();
                 if (path.endsWith(SUFFIX)) {
                     boolean isInPackage = inJar.isEmpty() ? path.indexOf('/') < 0 : path.startsWith(inJar);
                     String name = path.substring(0, path.length() - SUFFIX.length());
-                    if (isInPackage || options.isState(name)) {
+                    if (isWhole || isInPackage || options.isState(name)) {
                         names.add(name);
                     }
                 }

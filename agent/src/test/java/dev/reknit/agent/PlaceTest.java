@@ -49,7 +49,7 @@ class PlaceTest {
             Files.createDirectories(folder.resolve(each + "com/acme"));
             Files.write(folder.resolve(each + NAME + ".class"), expected());
         }
-        assertThat(Place.at(folder.toFile()).classes("", Options.parse("", new Properties())))
+        assertThat(Place.at(folder.toFile()).classes("", null, Options.parse("", new Properties())))
                 .containsExactly(NAME);
     }
 
@@ -64,7 +64,7 @@ class PlaceTest {
         Files.createSymbolicLink(data.resolve("left"), data);
         Files.createSymbolicLink(data.resolve("right"), data);
 
-        assertThat(Place.at(root.toFile()).classes("", Options.parse("", new Properties())))
+        assertThat(Place.at(root.toFile()).classes("", null, Options.parse("", new Properties())))
                 .containsExactly(NAME);
     }
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -370,6 +371,39 @@ class ModulesTest {
     }
 
     @Test
+    void serializedForm_initializesAddedSuperclasses_andValidatesTheWholeObject() throws Exception {
+        String order = """
+                package com.acme.domain;
+                public class Order extends Item {
+                    int payments;
+                    public Order(int id) { }
+                    public void pay() { payments++; }
+                    private void readObject(java.io.ObjectInputStream in) throws Exception {
+                        in.defaultReadObject();
+                        calls += " read";
+                        in.registerValidation(() -> calls += " first", 2);
+                    }
+                    public String toString() { return calls; }
+                }
+                class Item extends Base {
+                    private void readObject(java.io.ObjectInputStream in) throws Exception {
+                        in.defaultReadObject();
+                        in.registerValidation(() -> calls += " last", 1);
+                    }
+                }
+                class Base implements java.io.Serializable { transient String calls; }
+                """;
+        String reading = SHOP.replace(
+                "int id = shop", "System.out.println(shop.orders); Runtime.getRuntime().halt(0); int id = shop");
+        new Project(BUILD, folder).module(order).module(SHOP).unverified().run(MAIN);
+        String extended = order.replace("Order extends Item", "Order extends Taxed")
+                + "class Taxed extends Item { private void readObjectNoData() { calls = \"added\"; } }";
+
+        assertThat(new Project(BUILD, folder).module(extended).module(reading).run(MAIN))
+                .containsExactly("{0=added read first last}");
+    }
+
+    @Test
     void finalFieldsOfAnUnwovenClass_areReportedIfTheyDifferOrAreUnset() throws Exception {
         String order = ORDER.replace(
                 "private boolean paid;", "private boolean paid; private final long drawn = System.nanoTime();");
@@ -401,18 +435,113 @@ class ModulesTest {
                 .containsExactly("resumed", SECOND);
     }
 
-    @Test
-    void transientFieldsThatRollbackRestores_areReportedUntilTheModuleIsState() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void transientFieldsThatRollbackRestores_areReportedUntilTheModuleIsState(Way way) throws Exception {
         String order = ORDER.replace("private boolean paid;", "private transient boolean paid;");
-        String till =
-                "package com.acme.app; class Till { com.acme.domain.Order order; @Checkpointed void pay() { order.pay(); } }";
+        String till = """
+                package com.acme.app;
+                public class Till {
+                    final com.acme.domain.Order order = new com.acme.domain.Order(1);
+                    @Checkpointed void pay() { order.pay(); throw new ArithmeticException(); }
+                    public static void main(String[] arguments) {
+                        Till till = new Till();
+                        try { till.pay(); } catch (ArithmeticException expected) { System.out.println(till.order); }
+                    }
+                }""";
 
-        assertThat(new Project(BUILD, folder).module(order).module(till).problems())
+        Project unwoven = new Project(way, folder).module(order).module(till);
+        assertThat(unwoven.run("com.acme.app.Till")).containsExactly("false [1 of 1]");
+        assertThat(way == BUILD ? unwoven.problems() : unwoven.log().lines().toList())
+                .filteredOn(each -> each.contains("WARN"))
                 .singleElement()
                 .asString()
-                .contains("WARNING", "transient fields are state (paid)", "state = true");
-        assertThat(new Project(BUILD, folder).module(true, order).module(till).problems())
-                .isEmpty();
+                .contains(
+                        "transient fields are state (paid)",
+                        way == BUILD ? "state = true" : "state=com.acme.domain.Order");
+        Project advised = new Project(way, folder).module(true, order).module(till);
+        assertThat(advised.run("com.acme.app.Till")).containsExactly("true [1 of 1]");
+        assertThat(advised.problems() + advised.log()).doesNotContain("WARN");
+        if (way == AGENT) {
+            assertThat(unwoven.log()).contains("exclude=com.acme.domain.Order");
+            assertThat(unwoven.options("-Dreknit.agent.exclude=com.acme.domain.Order")
+                            .run("com.acme.app.Till"))
+                    .containsExactly("false [1 of 1]");
+            assertThat(unwoven.log()).doesNotContain("WARN");
+        }
+    }
+
+    @Test
+    void verification_reportsAValueThatASerializedFormOmits_untilItIsWrittenOrMoved() throws Exception {
+        String order = """
+                package com.acme.domain;
+                public class Order implements java.io.Serializable {
+                    transient int payments;
+                    public Order(int id) { }
+                    public void pay() { payments++; }
+                    private void writeObject(java.io.ObjectOutputStream out) throws Exception { /* write */ }
+                    private void readObject(java.io.ObjectInputStream in) throws Exception { /* read */ }
+                    public String toString() { return "" + payments; }
+                }
+                """;
+        Project omitting =
+                new Project(BUILD, folder.resolve("omitting")).module(order).module(SHOP);
+        Project written = new Project(BUILD, folder.resolve("written"))
+                .module(order.replace("/* write */", "out.writeInt(payments);")
+                        .replace("/* read */", "payments = in.readInt();"))
+                .module(SHOP);
+        Project moved = new Project(BUILD, folder.resolve("moved"))
+                .module(order)
+                .module(SHOP.replace("orders.get(id).pay();", "paid++;")
+                        .replace("@Journaled void add", "int paid; @Journaled void add")
+                        .replace("println(shop.orders)", "println(shop.paid)"));
+
+        assertThatThrownBy(() -> omitting.run(MAIN))
+                .hasMessageContaining("If the serialized form of com.acme.domain.Order omits the value");
+        assertThat(written.run(MAIN)).containsExactly("{0=1}");
+        assertThat(written.run(MAIN)).containsExactly("{0=2, 1=0}");
+        assertThat(moved.run(MAIN)).containsExactly("1");
+        assertThat(moved.run(MAIN)).containsExactly("2");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void verification_reportsACacheOnlyIfItsModuleIsState(Way way) throws Exception {
+        // The agent weaves a class that caches its hash code, even in a library.
+        String order = ORDER.replace(
+                        "private boolean paid;",
+                        "private boolean paid; transient int hash; public int hashCode() { return hash = 1 + id; }")
+                .replace("paid = true;", "paid = true; hashCode();");
+        Project declared =
+                new Project(way, folder.resolve("declared")).module(true, order).module(SHOP);
+
+        assertThat(new Project(way, folder).module(order).module(SHOP).run(MAIN))
+                .containsExactly(FIRST);
+        assertThatThrownBy(() -> declared.run(MAIN)).hasMessageContaining("hash is transient");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"org.chess.cli org.chess.model org.chess.server", "cli chess.model io.server"})
+    void classThatLoadsBeforeItsOwner_isWovenWhateverItsPackage(String packages) throws Exception {
+        String[] names = packages.split(" ", -1);
+        String main = """
+                package %1$s;
+                public class Main {
+                    public static void main(String[] arguments) {
+                        System.out.println((Object) new %2$s.Piece() instanceof dev.reknit.runtime.state.Marked);
+                        System.out.println(new %3$s.Table().pieces);
+                    }
+                }""";
+        String piece = "package %2$s; public class Piece { int rank; }";
+        String table =
+                "package %3$s; @Checkpointed public class Table { public List<%2$s.Piece> pieces = new ArrayList<>(); }";
+        Project project = new Project(AGENT, folder)
+                .module(Stream.of(main, piece, table)
+                        .map(each -> each.formatted(names[0], names[1], names[2]))
+                        .toArray(String[]::new));
+
+        assertThat(project.run(names[0] + ".Main")).containsExactly("true", "[]");
+        assertThat(project.log()).doesNotContain("WARN");
     }
 
     @Test

@@ -29,6 +29,12 @@ public final class Marks {
     /** The constant of a saveable class that describes its fields. */
     public static final String STATE = PREFIX + "state";
 
+    /**
+     * The constant that marks a saveable class of a jar or folder without checkpointed classes. The agent weaves such a
+     * class only because it could not be saved otherwise, and its source may not be the user's.
+     */
+    public static final String LIBRARY = PREFIX + "library";
+
     /** The constant that marks a class whose code reports the objects that it passes to unwoven code. */
     public static final String TOUCHES = PREFIX + "touches";
 

@@ -61,6 +61,12 @@ final class LibraryClasses {
         return type != null && isForeign(type) && SerialForms.isDefined(type, index);
     }
 
+    /** Returns whether a class is neither declared as state, nor in the jar or folder of a checkpointed class. */
+    boolean isOutsideApplication(ClassModel type) {
+        Origin origin = index.origin(type.name());
+        return origin.kind() != Origin.Kind.OWN && !applications.contains(new Application(index, origin));
+    }
+
     private boolean isForeign(ClassModel type) {
         Origin origin = index.origin(type.name());
         if (Application.isWovenAsState(type)

@@ -95,15 +95,15 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 : found;
     }
 
-    /** Returns the warnings about the project's unwoven classes in a state that is only rolled back. */
+    /** Returns the warnings about the unwoven classes in a state that is only rolled back. */
     List<Failure> rolledBack() {
         List<Failure> found = new ArrayList<>();
         for (String each : StateTypes.of(type, index).exposed()) {
             ClassModel part = index.find(each).orElse(null);
             List<String> transients = part == null ? List.of() : UnwovenClasses.savedTransients(part, index);
-            Origin origin = transients.isEmpty() ? Origin.OWN : index.origin(each);
             if (part != null
-                    && (origin.kind() == Origin.Kind.MODULE || origin.kind() == Origin.Kind.FOLDER)
+                    && !transients.isEmpty()
+                    && index.origin(each).kind() != Origin.Kind.DEPENDENCY
                     && library.test(each)) {
                 found.add(warning(part, transients));
             }
@@ -116,7 +116,10 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 Severity.WARNING,
                 "has state of type " + part.binaryName() + ", which is not woven, so its transient fields are state ("
                         + String.join(", ", transients)
-                        + "); remove transient if they hold data, or else mark them @Ephemeral" + orWeave(part));
+                        + "); remove transient if they hold data, or else mark them @Ephemeral" + orWeave(part)
+                        + (index.origin(part.name()).isJar()
+                                ? ". For a library's class, add exclude=" + part.binaryName()
+                                : ""));
     }
 
     /** Returns the further remedy of weaving a class, or the superclass that keeps it unwoven. */

@@ -86,7 +86,8 @@ final class SavedChoice {
         boolean made = !injected.isOnlyMadeByItsConstructor(type);
         String classes = durable.apply(type);
         boolean reflects = classes != null && Reflection.isReached(index, type, classes);
-        return Optional.of(new SavedClass(type.name(), chained, made, fields, classes, reflects));
+        return Optional.of(new SavedClass(
+                type.name(), chained, made, fields, classes, reflects, libraries.isOutsideApplication(type)));
     }
 
     /**

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param classes for a durable class, the names of the classes that its state may contain, separated by commas;
  *     otherwise null
  * @param reflects whether it is a durable class whose methods can reach a write by reflection
+ * @param library whether it comes from outside the application, and is woven only because saving requires that
  */
 public record SavedClass(
         String name,
@@ -23,4 +24,5 @@ public record SavedClass(
         boolean made,
         List<FieldModel> fields,
         @Nullable String classes,
-        boolean reflects) {}
+        boolean reflects,
+        boolean library) {}

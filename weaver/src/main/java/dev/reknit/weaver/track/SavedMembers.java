@@ -59,6 +59,9 @@ final class SavedMembers {
         if (saved.reflects()) {
             constant(Names.REFLECTS, "Z", 1);
         }
+        if (saved.library()) {
+            constant(Marks.LIBRARY, "Z", 1);
+        }
         if (saved.made()) {
             constructor();
         }

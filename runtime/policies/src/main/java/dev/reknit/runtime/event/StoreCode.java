@@ -166,7 +166,7 @@ public enum StoreCode implements Condition {
             ERROR,
             "verification found a change that was not saved or rolled back",
             "path failure",
-            "change the state only in woven code on the calling thread, or mark the field @Ephemeral"),
+            "follow the advice in the failure"),
     LARGE_PART_COPIED(
             WARN,
             "call copies a large part of the state for code that is not woven",

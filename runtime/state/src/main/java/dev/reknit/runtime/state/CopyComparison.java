@@ -57,12 +57,14 @@ final class CopyComparison {
      * A path, with descriptions of its two values.
      *
      * @param lost the transient field at the end of the path, if it is that field that differs
+     * @param form the last class on the path that is saved through its serialized form; null if there is none
      */
     record Difference(
             String path,
             String actual,
             String expected,
-            @Nullable Field lost) {}
+            @Nullable Field lost,
+            @Nullable Object form) {}
 
     /**
      * A pair of nodes, and how it was reached.
@@ -110,7 +112,15 @@ final class CopyComparison {
             if (internal || (constructed && parent != null && !isMutable(actual))) {
                 return null;
             }
-            return new Difference(path(), one, one.equals(other) ? "another one" : other, null);
+            return new Difference(path(), one, one.equals(other) ? "another one" : other, null, form());
+        }
+
+        private @Nullable Object form() {
+            Place each = parent;
+            while (each != null && !each.actual.isLibrary) {
+                each = each.parent;
+            }
+            return each == null ? null : each.actual.value;
         }
 
         String path() {
@@ -183,7 +193,7 @@ final class CopyComparison {
         }
         Field lost = transients == null || place.internal ? null : transients.find(actual, expected);
         if (lost != null) {
-            return new Difference(place.path() + '.' + lost.getName(), "set", "unset", lost);
+            return new Difference(place.path() + '.' + lost.getName(), "set", "unset", lost, null);
         }
         if (place.internal && isArray(actual)) {
             return compare(place.ownElements());

@@ -6,14 +6,11 @@ import dev.reknit.Redundant;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.Host;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.Buffer;
-import java.nio.charset.StandardCharsets;
 import java.security.CodeSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,18 +48,6 @@ final class DeepCopy {
         @Override
         protected Layout computeValue(Class<?> type) {
             return Layout.of(type);
-        }
-    };
-
-    /** Whether the class file of a class, as it was before any agent, refers to Reknit. */
-    private static final ClassValue<Boolean> USES_REKNIT = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            try (InputStream in = type.getResourceAsStream('/' + type.getName().replace('.', '/') + ".class")) {
-                return in == null || new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).contains("dev/reknit/");
-            } catch (IOException unreadable) {
-                return true;
-            }
         }
     };
 
@@ -136,6 +121,7 @@ final class DeepCopy {
      * @param fields including the transient ones
      * @param transients the transient fields whose loss at recovery is reported
      * @param source the jar or folder of the class
+     * @param isApplication whether the class is woven as the application's, and not only because saving requires that
      * @param form the class that defines its serialized form; null for the default form
      */
     private record Layout(
@@ -143,6 +129,7 @@ final class DeepCopy {
             List<Field> transients,
             String source,
             boolean isWoven,
+            boolean isApplication,
             @Nullable Class<?> form,
             boolean hasSummary) {
 
@@ -166,6 +153,7 @@ final class DeepCopy {
                                     .toList(),
                     source(type),
                     isWoven(type),
+                    isWoven(type) && !declares(type, "reknit$library"),
                     form,
                     JdkContents.overrides(type, "hashCode") && JdkContents.overrides(type, "toString"));
         }
@@ -184,8 +172,12 @@ final class DeepCopy {
         }
 
         private static boolean isWoven(Class<?> type) {
+            return declares(type, "reknit$state");
+        }
+
+        private static boolean declares(Class<?> type, String field) {
             return Arrays.stream(type.getDeclaredFields())
-                    .anyMatch(each -> each.getName().equals("reknit$state"));
+                    .anyMatch(each -> each.getName().equals(field));
         }
 
         private static boolean hasCallback(Class<?> type) {
@@ -398,8 +390,7 @@ final class DeepCopy {
     private boolean isNeeded(Field field, @Nullable Object value) {
         Class<?> owner = field.getDeclaringClass();
         return Modifier.isFinal(field.getModifiers())
-                || LAYOUTS.get(owner).source.equals(application)
-                || USES_REKNIT.get(owner)
+                || LAYOUTS.get(owner).isApplication
                 || (value != null && numbers.applyAsLong(value) != 0);
     }
 

@@ -22,6 +22,9 @@ public final class Verification {
 
     private static final String PROPERTY = "reknit/verify";
 
+    private static final String UNTRACKED =
+            ". Change the state only in woven code on the calling thread, or mark the field @Ephemeral if it is not state";
+
     /** The level that the system property sets; null if the property has an invalid value. */
     private static final @Nullable Level OF_PROCESS = parse(System.getProperty(PROPERTY, "false"));
 
@@ -141,7 +144,11 @@ public final class Verification {
             throw failure(
                     call,
                     found.path(),
-                    found.path() + " is " + found.actual() + ", but recovery would find " + found.expected(),
+                    found.path() + " is " + found.actual() + ", but recovery would find " + found.expected() + UNTRACKED
+                            + (found.form() == null
+                                    ? ""
+                                    : ". If the serialized form of " + found.form()
+                                            + " omits the value, write it there, or keep it in a field of your own"),
                     null);
         }
     }
@@ -163,7 +170,7 @@ public final class Verification {
                 ? "Remove transient to save it, or mark it @Ephemeral if it may be lost"
                 : "Remove transient to save it, set it in an @AfterRecovery method of " + owner.getSimpleName()
                         + ", or mark it @Ephemeral if it may be lost";
-        return failure(call, path, path + " is transient, and would be unset after recovery", remedy, null);
+        return failure(call, path, path + " is transient, and would be unset after recovery. " + remedy, null);
     }
 
     /** Returns whether the object that a constructor has assigned to a final field has the saved contents. */
@@ -176,8 +183,8 @@ public final class Verification {
         return failure(
                 "the recovery of " + object,
                 fields.get(0),
-                "the constructor has replaced the saved value of " + String.join(", ", fields),
-                "Set @Checkpointed(recoverFinals = true), or mark the field @Ephemeral if it is not state",
+                "the constructor has replaced the saved value of " + String.join(", ", fields)
+                        + ". Set @Checkpointed(recoverFinals = true), or mark the field @Ephemeral if it is not state",
                 null);
     }
 
@@ -200,29 +207,20 @@ public final class Verification {
                         call,
                         found.path(),
                         found.path() + " is " + found.actual() + " after the rollback, but was " + found.expected()
-                                + " before the call",
+                                + " before the call" + UNTRACKED,
                         cause);
             }
         }
         return null;
     }
 
-    /** Creates the error for a call that failed verification. */
+    /**
+     * Creates the error for a call that failed verification, and also reports it, since the application may catch the error.
+     *
+     * @param difference the difference and its remedy
+     */
     public static AssertionError failure(Object call, String path, String difference, @Nullable Throwable cause) {
-        return failure(
-                call,
-                path,
-                difference,
-                "Change the state only in woven code on the calling thread, or mark the field @Ephemeral"
-                        + " if it is not state",
-                cause);
-    }
-
-    /** Creates an error, and also reports it, since the application may catch the error. */
-    private static AssertionError failure(
-            Object call, String path, String difference, String remedy, @Nullable Throwable cause) {
-        AssertionError failure =
-                new AssertionError("Verification of " + call + " failed: " + difference + ". " + remedy, cause);
+        AssertionError failure = new AssertionError("Verification of " + call + " failed: " + difference, cause);
         Environment.current().publish(StoreCode.VERIFICATION_FAILED.at(call, path, failure));
         return failure;
     }

@@ -76,7 +76,7 @@ final class CommitVerification {
         } catch (StateReadException unreadable) {
             String path = self.getClass().getSimpleName();
             throw Verification.failure(
-                    call, path, "recovery of " + object + " would fail (" + unreadable.getMessage() + ")", unreadable);
+                    call, path, "recovery of " + object + " would fail. " + unreadable.getMessage(), unreadable);
         }
     }
 

@@ -12,7 +12,6 @@ import java.io.ObjectInputValidation;
 import java.io.ObjectStreamClass;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,7 @@ final class FormInput extends ObjectInputStream {
     private final Map<String, @Nullable Object> fields;
     private final Iterator<@Nullable Object> objects;
     private final DataInputStream data;
-    private final List<ObjectInputValidation> validations = new ArrayList<>(0);
+    private final List<Validation> validations;
 
     private final Object target;
     private final SerialClass.Level level;
@@ -36,7 +35,12 @@ final class FormInput extends ObjectInputStream {
     /** The recording of one class. */
     record Recording(Map<String, @Nullable Object> fields, byte[] data, List<@Nullable Object> objects) {}
 
-    private FormInput(Object target, SerialClass.Level level, Recording recording) throws IOException {
+    /** A callback that runs when the whole form is read, before those of a lower priority. */
+    record Validation(ObjectInputValidation callback, int priority) {}
+
+    private FormInput(Object target, SerialClass.Level level, Recording recording, List<Validation> validations)
+            throws IOException {
+        this.validations = validations;
         this.target = target;
         this.level = level;
         this.fields = recording.fields();
@@ -44,10 +48,10 @@ final class FormInput extends ObjectInputStream {
         this.data = new DataInputStream(new ByteArrayInputStream(recording.data()));
     }
 
-    /** Runs the deserialization method of one class of an object. */
-    static void play(Object target, SerialClass.Level level, Recording recording)
+    /** Runs the deserialization method of one class of an object, and adds the validations that it registers. */
+    static void play(Object target, SerialClass.Level level, Recording recording, List<Validation> validations)
             throws IOException, ClassNotFoundException {
-        FormInput in = new FormInput(target, level, recording);
+        FormInput in = new FormInput(target, level, recording, validations);
         Method readObject = level.readObject();
         if (target instanceof Externalizable external) {
             external.readExternal(in);
@@ -55,9 +59,6 @@ final class FormInput extends ObjectInputStream {
             Object unused = SerialClass.call(readObject, target, in);
         } else {
             in.defaultReadObject();
-        }
-        for (ObjectInputValidation each : in.validations) {
-            each.validateObject();
         }
     }
 
@@ -111,7 +112,7 @@ final class FormInput extends ObjectInputStream {
 
     @Override
     public void registerValidation(ObjectInputValidation validation, int priority) {
-        validations.add(validation);
+        validations.add(new Validation(validation, priority));
     }
 
     @Override

@@ -27,6 +27,7 @@ final class FormReader {
     private final DataInputStream in;
     private final Iterator<@Nullable Object> references;
     private final List<@Nullable Object> embedded = new ArrayList<>();
+    private final List<FormInput.Validation> validations = new ArrayList<>(0);
 
     /** Creates a reader over the bytes and the references of a form. */
     FormReader(Class<?> host, StateTypes types, String bytes, Iterator<@Nullable Object> references) {
@@ -44,7 +45,12 @@ final class FormReader {
     @Nullable
     Object read(@Nullable Object target) throws IOException, ClassNotFoundException {
         int tag = in.readUnsignedByte();
-        return tag == FormWriter.OBJECT ? object(target) : value(tag);
+        Object read = tag == FormWriter.OBJECT ? object(target) : value(tag);
+        validations.sort((one, other) -> Integer.compare(other.priority(), one.priority()));
+        for (FormInput.Validation each : validations) {
+            each.callback().validateObject();
+        }
+        return read;
     }
 
     private @Nullable Object value() throws IOException, ClassNotFoundException {
@@ -103,15 +109,25 @@ final class FormReader {
         }
         int handle = embedded.size();
         embedded.add(object);
+        List<SerialClass.Level> levels = SerialClass.of(type).levels();
+        int next = 0;
         for (int left = in.readUnsignedByte(); left > 0; left--) {
-            level(object);
+            next = level(object, levels, next);
         }
+        initialize(object, levels.subList(next, levels.size()));
         Method readResolve = SerialClass.of(type).readResolve();
         embedded.set(handle, readResolve == null ? object : SerialClass.call(readResolve, object));
         return embedded.get(handle);
     }
 
-    private void level(Object object) throws IOException, ClassNotFoundException {
+    /**
+     * Reads the data of one class of the hierarchy.
+     *
+     * @param next the index of the highest level that is neither read nor initialized
+     * @return that index afterwards
+     */
+    private int level(Object object, List<SerialClass.Level> levels, int next)
+            throws IOException, ClassNotFoundException {
         String stored = in.readUTF();
         String name = stored.isEmpty() ? object.getClass().getName() : stored;
         Map<String, @Nullable Object> fields = new HashMap<>();
@@ -119,16 +135,28 @@ final class FormReader {
             fields.put(in.readUTF(), value());
         }
         FormInput.Recording recording = new FormInput.Recording(fields, in.readNBytes(length()), values());
-        for (SerialClass.Level each : SerialClass.of(object.getClass()).levels()) {
-            if (each.name().equals(name)) {
-                FormInput.play(object, each, recording);
-                return;
+        for (int i = 0; i < levels.size(); i++) {
+            if (levels.get(i).name().equals(name)) {
+                initialize(object, levels.subList(Math.min(next, i), i));
+                FormInput.play(object, levels.get(i), recording, validations);
+                return Math.max(next, i + 1);
             }
         }
         if (!fields.isEmpty()
                 || recording.data().length > 0
                 || !recording.objects().isEmpty()) {
             throw new InvalidClassException(object.getClass().getName(), "no longer extends " + name);
+        }
+        return next;
+    }
+
+    /** Initializes the classes that were added to the hierarchy after an object was saved. */
+    private static void initialize(Object object, List<SerialClass.Level> added) throws IOException {
+        for (SerialClass.Level each : added) {
+            Method initializer = each.readObjectNoData();
+            if (initializer != null) {
+                Object unused = SerialClass.call(initializer, object);
+            }
         }
     }
 

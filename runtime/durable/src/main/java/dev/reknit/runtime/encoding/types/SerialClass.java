@@ -37,7 +37,7 @@ record SerialClass(
         protected SerialClass computeValue(Class<?> type) {
             boolean isExternal = Externalizable.class.isAssignableFrom(type);
             List<Level> levels = isExternal
-                    ? List.of(new Level(type.getName(), List.of(), null, null))
+                    ? List.of(new Level(type.getName(), List.of(), null, null, null))
                     : FieldsSerializer.levels(type).stream()
                             .map(each -> Serializable.class.isAssignableFrom(each)
                                     ? Level.of(each)
@@ -58,7 +58,8 @@ record SerialClass(
             String name,
             List<Field> fields,
             @Nullable Method writeObject,
-            @Nullable Method readObject) {
+            @Nullable Method readObject,
+            @Nullable Method readObjectNoData) {
         static Level of(Class<?> type) {
             return new Level(
                     type.getName(),
@@ -66,7 +67,8 @@ record SerialClass(
                             .filter(each -> !Modifier.isTransient(each.getModifiers()))
                             .toList(),
                     declared(type, "writeObject", ObjectOutputStream.class),
-                    declared(type, "readObject", ObjectInputStream.class));
+                    declared(type, "readObject", ObjectInputStream.class),
+                    declared(type, "readObjectNoData"));
         }
 
         /**
@@ -79,7 +81,7 @@ record SerialClass(
             }
             List<Field> data =
                     Instances.fieldsOf(level).stream().filter(Level::isData).toList();
-            return data.isEmpty() ? null : new Level(level.getName(), data, null, null);
+            return data.isEmpty() ? null : new Level(level.getName(), data, null, null, null);
         }
 
         /** Returns false for locks, loggers and the like, which the superclass's constructor creates again. */
