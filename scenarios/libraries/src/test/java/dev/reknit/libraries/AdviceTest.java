@@ -67,7 +67,7 @@ class AdviceTest {
             new Case(
                     "Worker",
                     COUNT + "Thread worker = new Thread();",
-                    "ERROR|make Worker.worker @Ephemeral or transient",
+                    "ERROR|make Worker.worker @Ephemeral",
                     COUNT + "transient Thread worker = new Thread();",
                     "2"),
             new Case(

@@ -26,33 +26,97 @@ final class CodingMistakes {
     private static final String ALL =
             "final List<Object> all = new ArrayList<>(); Object show() { return all.size(); } ";
 
+    private static final String LAZY = "private java.security.SecureRandom random; " + COUNT
+            + "@Journaled void step() { if (random == null) { random = new java.security.SecureRandom(); } n += 1 + random.nextInt(1); }";
+    private static final String PART = COUNT
+            + "static class Dice { %s private final java.security.SecureRandom random = new java.security.SecureRandom(); } final Dice dice = new Dice(); @Journaled void step() { n += 1 + dice.random.nextInt(1); }";
+    private static final String HEIR = plain(
+            "%s static class Base { int n; public void add() { n++; } } @Checkpointed static class Data extends Base { %s } final Data data = new Data(); Object show() { return data.n; } void step() { data.add(); Checkpoints.checkpoint(data); }");
+
     /** The mistakes that the weaver reports. */
     static final List<Mistake> OF_BUILD = Stream.of(
                     of(
                             "Secure",
                             durable(STEP
                                     + "final java.security.SecureRandom random = new java.security.SecureRandom();"),
-                            "ERROR|make Self.random static or @Ephemeral",
+                            "ERROR|neither rolled back nor saved|make Self.random @Ephemeral",
                             "2",
                             durable(
                                     COUNT
-                                            + "static final java.security.SecureRandom random = new java.security.SecureRandom(); @Journaled void step() { n += 1 + random.nextInt(1); }"),
+                                            + "@Ephemeral final java.security.SecureRandom random = new java.security.SecureRandom(); @Journaled void step() { n += 1 + random.nextInt(1); }")),
+                    of(
+                            "SecureVariable",
+                            durable(STEP
+                                    + "private java.security.SecureRandom random = new java.security.SecureRandom();"),
+                            "ERROR|keep its data in supported types|make Self.random @Ephemeral",
+                            "2",
                             durable(
                                     COUNT
-                                            + "@Ephemeral final java.security.SecureRandom random = new java.security.SecureRandom(); @Journaled void step() { n += 1 + random.nextInt(1); }")),
+                                            + "private Random random = new Random(); @Journaled void step() { n += 1 + random.nextInt(1); }"),
+                            durable(
+                                    COUNT
+                                            + "@Ephemeral private java.security.SecureRandom random = new java.security.SecureRandom(); @Journaled void step() { n += 1 + random.nextInt(1); }")),
+                    of(
+                            "SecureLazy",
+                            durable(LAZY),
+                            "ERROR|make Self.random @Ephemeral",
+                            "2",
+                            durable("@Ephemeral " + LAZY)),
+                    of(
+                            "SecurePart",
+                            durable(PART.formatted("")),
+                            "WARNING|logs calls|make them @Ephemeral",
+                            "2",
+                            durable(PART.formatted("@Ephemeral"))),
+                    of(
+                            "Inaccessible",
+                            durable(STEP + "javax.xml.namespace.QName name;"),
+                            "ERROR|cannot be saved; keep its data in supported types; if it holds no data",
+                            "a2",
+                            durable(
+                                    "int n; String name; Object show() { return name; } @Journaled void step() { name = new javax.xml.namespace.QName(\"a\" + ++n).toString(); }")),
+                    of(
+                            "InaccessibleInReplay",
+                            durable(
+                                    "journal = JournalMode.CALLS",
+                                    STEP + "javax.xml.namespace.QName name = new javax.xml.namespace.QName(\"a\");"),
+                            "ERROR|make Self.name @Ephemeral",
+                            "2",
+                            durable(
+                                    "journal = JournalMode.CALLS",
+                                    STEP
+                                            + "@Ephemeral javax.xml.namespace.QName name = new javax.xml.namespace.QName(\"a\");")),
+                    of(
+                            "LateWorker",
+                            durable(STEP + "Thread worker;"),
+                            "ERROR|make Self.worker @Ephemeral",
+                            "2",
+                            durable(
+                                    COUNT
+                                            + "@Ephemeral Thread worker; @Journaled void step() { n++; worker = new Thread(); }")),
+                    of(
+                            "Component",
+                            durable(STEP + "record Job(int id, Thread worker) { } Job job;"),
+                            "ERROR|remove worker from the record Job",
+                            "2",
+                            durable(
+                                    "record Job(int id) { } Job job = new Job(0); Object show() { return job.id(); } @Journaled void step() { job = new Job(job.id() + 1); }")),
+                    of(
+                            "ComponentInMemory",
+                            plain(UNDO + "record Job(Thread worker) { } Job job;"),
+                            "ERROR|make Job.worker @Ephemeral",
+                            "1",
+                            plain(UNDO + "record Job(@Ephemeral Thread worker) { } Job job = new Job(new Thread());")),
                     of(
                             "Service",
                             durable(
                                     STEP
                                             + "final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus();"),
-                            "ERROR|Self.bus.executor|make Self.bus @Ephemeral or transient",
+                            "ERROR|Self.bus.executor|make Self.bus @Ephemeral",
                             "2",
                             durable(
                                     COUNT
-                                            + "@Ephemeral final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus(); @Journaled void step() { bus.post(n++); }"),
-                            durable(
-                                    COUNT
-                                            + "transient final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus(); @Journaled void step() { bus.post(n++); }")),
+                                            + "@Ephemeral final com.google.common.eventbus.EventBus bus = new com.google.common.eventbus.EventBus(); @Journaled void step() { bus.post(n++); }")),
                     of(
                             "Inherited",
                             "@Checkpointed class Self extends Thread { " + STEP + "}",
@@ -71,7 +135,8 @@ final class CodingMistakes {
                             plain("@Checkpointed static void fail() { }"),
                             "ERROR|make it an instance method, or remove",
                             "1",
-                            plain(UNDO)),
+                            plain(UNDO),
+                            plain("static int n; Object show() { return n; } static void step() { n++; }")),
                     of(
                             "Stage",
                             plain(COUNT + "@Checkpointed " + LATER),
@@ -113,6 +178,12 @@ final class CodingMistakes {
                             "2",
                             durable(STEP + "@Checkpointed(readOnly = true) int get() { return n; }")),
                     of(
+                            "ReadOnlyMethod",
+                            plain(COUNT + "@Checkpointed(readOnly = true) int get() { return n; }"),
+                            "ERROR|or remove it",
+                            "1",
+                            plain(UNDO + "@Checkpointed int get() { return n; }")),
+                    of(
                             "ReadOnlyClass",
                             durable("readOnly = true", STEP),
                             "ERROR|move it to those that only read",
@@ -152,7 +223,37 @@ final class CodingMistakes {
                             "2",
                             durable(STEP),
                             caller("data.step();", STEP)),
-                    of("Blank", durable("store = \"\"", STEP), "ERROR|or leave it out", "2", durable(STEP)),
+                    of(
+                            "Blank",
+                            durable("store = \"\"", STEP),
+                            "ERROR|name a store|or leave it out",
+                            "2",
+                            durable("store = \"orders\"", STEP),
+                            durable(STEP)),
+                    of(
+                            "Range",
+                            durable("keep = 0", STEP),
+                            "ERROR|is out of range|1 or more",
+                            "2",
+                            durable("keep = 1, every = 0, interval = 0", STEP)),
+                    of(
+                            "Version",
+                            durable(COUNT + "@Journaled(version = 0) void step() { n++; }"),
+                            "ERROR|is out of range|1 or more",
+                            "2",
+                            durable(COUNT + "@Journaled(version = 1) void step() { n++; }")),
+                    of(
+                            "Timeout",
+                            durable(COUNT + "@Atomic(lockTimeout = 0) void step() { n++; }"),
+                            "ERROR|is out of range|1 or more",
+                            "2",
+                            durable(COUNT + "@Atomic(lockTimeout = 1) void step() { n++; }")),
+                    of(
+                            "KeyUnused",
+                            plain("@Key final String id = \"a\";"),
+                            "ERROR|or remove this",
+                            "1",
+                            plain(UNDO + "final String id = \"a\";")),
                     of(
                             "Claimed",
                             durable(
@@ -296,6 +397,23 @@ final class CodingMistakes {
                                     COUNT
                                             + "enum Kind { A; @Ephemeral int uses; } Kind kind = Kind.A; @Journaled void step() { n++; kind.uses++; }")),
                     of(
+                            "Placeholder",
+                            durable(
+                                    STEP
+                                            + "static class Cell { static final Cell NONE = new Cell(); int value; } Cell cell = Cell.NONE;"),
+                            "WARNING|a field of the durable object in its place",
+                            "2",
+                            durable(
+                                    COUNT
+                                            + "static class Cell { int value; } final Cell none = new Cell(); Cell cell = none; @Journaled void step() { n += cell == none ? 1 : 10; }")),
+                    of(
+                            "Heir",
+                            HEIR.formatted("", ""),
+                            "WARNING|annotate the class that it comes from, or override it",
+                            "2",
+                            HEIR.formatted("@Checkpointed", ""),
+                            HEIR.formatted("", "@Override public void add() { super.add(); }")),
+                    of(
                             "Scratch",
                             durable(STEP + "java.nio.ByteBuffer buffer;"),
                             "WARNING|make them @Ephemeral if they hold no data",
@@ -317,20 +435,22 @@ final class CodingMistakes {
                     of(
                             "Callback",
                             durable(STEP + "Runnable task;"),
-                            "WARNING|or make Self.task @Ephemeral or transient",
+                            "WARNING|or make Self.task @Ephemeral",
                             "2",
                             durable(
                                     COUNT
-                                            + "@Ephemeral Runnable task = () -> { }; @Journaled void step() { n++; task.run(); }"),
-                            durable(
-                                    COUNT
-                                            + "transient Runnable task = () -> { }; @Journaled void step() { n++; task.run(); }")),
+                                            + "@Ephemeral Runnable task = () -> { }; @Journaled void step() { n++; task.run(); }")),
                     of(
                             "Reflecting",
                             durable(
                                     "static class Cell { int n; } Cell cell = new Cell(); @Journaled void step() throws Exception { Cell.class.getDeclaredField(\"n\").set(cell, 1); }"),
-                            "WARNING|or call setters",
+                            "WARNING|change a copy and put that in its place, or call setters",
                             "2",
+                            durable(
+                                                    "static class Cell { int n; } Cell cell = new Cell(); Object show() { return cell.n; } @Journaled void put(Cell copy) { cell = copy; }")
+                                            .replace("class Self {", "class SelfData {")
+                                    + plain(
+                                            "final SelfData data = new SelfData(); Object show() { return data.show(); } void step() throws Exception { var copy = new SelfData.Cell(); SelfData.Cell.class.getDeclaredField(\"n\").set(copy, (int) show() + 1); data.put(copy); }"),
                             durable(
                                     "static class Cell { int n; void set(int to) { n = to; } } Cell cell = new Cell(); Object show() { return cell.n; } @Journaled void step() { cell.set(cell.n + 1); }")),
                     of(
@@ -347,7 +467,10 @@ final class CodingMistakes {
                             durable(COUNT + "@Atomic void step() throws Exception { n++; " + WRITE + " }"),
                             "ERROR|change them when the call has returned",
                             "2",
-                            caller("data.step(); " + WRITE, COUNT + "@Atomic void step() { n++; }")))
+                            caller("data.step(); " + WRITE, COUNT + "@Atomic void step() { n++; }")),
+                    ReplayMistakes.OF_BUILD,
+                    RedundancyMistakes.OF_BUILD,
+                    TransactionMistakes.OF_BUILD)
             .flatMap(List::stream)
             .toList();
 
@@ -376,10 +499,9 @@ final class CodingMistakes {
                     of(
                             "Resource",
                             plain(UNDO + "Object in = new java.io.StringReader(\"\");"),
-                            "StringReader|Annotate the field with @Ephemeral, or make it transient",
+                            "StringReader|Annotate the field with @Ephemeral if",
                             "1",
-                            plain(UNDO + "@Ephemeral Object in = new java.io.StringReader(\"\");"),
-                            plain(UNDO + "transient Object in = new java.io.StringReader(\"\");")),
+                            plain(UNDO + "@Ephemeral Object in = new java.io.StringReader(\"\");")),
                     of(
                             "ListView",
                             plain(

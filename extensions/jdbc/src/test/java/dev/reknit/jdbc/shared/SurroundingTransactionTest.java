@@ -333,6 +333,27 @@ public class SurroundingTransactionTest {
         assertBoth(1);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void underNotSupported_aChangeCommitsBeforeOrAfterTheUseOfObjects_andAfterReadOnlyQueries(Kind of) {
+        start(of);
+        Wallet queried = node.get(WovenClasses.load("QueriedWallet"), "bob");
+        queried.add(7);
+        rollBack(() -> {
+            notSupported(() -> pay(1));
+            node.get("cat").add(0);
+            assertThatThrownBy(() -> notSupported(() -> pay(100)))
+                    .hasMessageContainingAll(
+                            "before the transaction uses an object, or after it has ended", "readOnly = true");
+        });
+        notSupported(() -> pay(2));
+        rollBack(() -> {
+            assertThat(queried.amounts()).containsExactly(7L);
+            notSupported(() -> pay(3));
+        });
+        assertBoth(1, 2, 3);
+    }
+
     @Test
     void transactionThatHoldsObjects_doesNotBlockTheCreationOfTheirNeighbors() {
         start(Kind.SHARED);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.reknit.Durability;
 import dev.reknit.Locked;
 import dev.reknit.LockedException;
+import dev.reknit.Retry;
 import dev.reknit.jdbc.JdbcStore;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.TestDatabase;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.ConnectionPoolDataSource;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
@@ -349,6 +351,26 @@ public class AtomicDataSourceTest {
                 }
             });
         });
+    }
+
+    @Test
+    void retryWithinAFailedTransaction_isRejected_andRetryAroundItCommitsOnce() {
+        Guard retry = Guard.of("payment", policy(Retry.class).with(Retry::maxRetries, 1));
+        AtomicInteger attempts = new AtomicInteger();
+        Runnable failingOnce = () -> program.till.atomically(() -> {
+            payBySpring(3);
+            if (attempts.getAndIncrement() == 0) {
+                throw failure();
+            }
+        });
+        assertThatThrownBy(() -> spring().executeWithoutResult(status -> retry.run(failingOnce::run)))
+                .hasMessageContaining("Roll it back and begin again: @Retry belongs on the method that begins it");
+
+        attempts.set(0);
+        retry.run(() -> spring().executeWithoutResult(status -> failingOnce.run()));
+
+        assertThat(attempts).hasValue(2);
+        assertBoth(3);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.cli.Reknit;
 import dev.reknit.jdbc.Program;
+import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wire;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.StoreException;
@@ -15,6 +16,7 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,9 +28,8 @@ class DoubtsTest {
     @TempDir
     private Path folder;
 
-    @ParameterizedTest
-    @CsvSource({"--commit, 3, is committed.", "--drop, 2, is rolled back."})
-    void doubt_isShownAndEndedByTheCommandLine(String option, long left, String said) {
+    /** Returns the database of a program that has lost the answer to the commit of its third payment. */
+    private JdbcDataSource leaveInDoubt() {
         JdbcDataSource database = new JdbcDataSource();
         database.setUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
         Program.createLedger(database);
@@ -45,6 +46,24 @@ class DoubtsTest {
             wire.endAt(wire.messages() + each);
             assertThatThrownBy(pay::run).isInstanceOf(StoreException.class);
         }
+        return database;
+    }
+
+    @Test
+    void doubt_rejectsTheObject_untilItsPoolIsAnAtomicDataSource() {
+        JdbcDataSource database = leaveInDoubt();
+
+        assertThatThrownBy(() -> new Program(DiskFolder.open(folder), TestDatabase.emptyInMemory()).close())
+                .hasStackTraceContaining("Pass its pool to AtomicDataSource.of before the first durable object");
+        try (Program program = new Program(DiskFolder.open(folder), database)) {
+            assertThat(program.till.balance()).isEqualTo(Program.sum(database)).isBetween(2L, 3L);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--commit, 3, is committed.", "--drop, 2, is rolled back."})
+    void doubt_isShownAndEndedByTheCommandLine(String option, long left, String said) {
+        JdbcDataSource database = leaveInDoubt();
         String shown = reknit(1, "in-doubt", folder.toString());
         assertThat(shown).contains("DurableTill.atomically(Runnable)").contains("transaction in jdbc:h2:mem:");
         Matcher id = Pattern.compile("\\w{8}(-\\w{4}){3}-\\w{12}").matcher(shown);

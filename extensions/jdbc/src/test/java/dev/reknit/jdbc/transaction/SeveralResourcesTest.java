@@ -137,6 +137,13 @@ class SeveralResourcesTest {
                                 }))
                                 .hasMessage("checked")))
                 .hasMessageContaining("Let the exception propagate");
+        assertThatThrownBy(() -> program.till.atomically(() -> program.till.atomically(() -> {
+                    program.till.deposit(1);
+                    Program.run(second, "insert into ledger values (1)");
+                    throw new ArithmeticException();
+                })))
+                .isInstanceOf(ArithmeticException.class)
+                .hasNoSuppressedExceptions();
         assertKept(0, 0, 0);
     }
 

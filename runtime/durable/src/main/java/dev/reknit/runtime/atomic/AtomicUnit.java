@@ -113,17 +113,12 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Sets the transaction that decides the outcome. Idempotent.
+     * Sets the transaction that decides the outcome. Transactions in further databases join that one, not this unit.
      *
-     * @throws RefusedCallException if another transaction decides already
      * @hidden Internal; not part of the API.
      */
     public void decidedBy(OuterTransaction transaction) {
-        if (outer != null && outer != transaction) {
-            throw new RefusedCallException(
-                    site + " has a transaction in " + outer.name() + ", and cannot have one in " + transaction.name()
-                            + ", too: only one database can decide the outcome. Use one database in an atomic method");
-        }
+        assert outer == null || outer == transaction : "only one transaction decides";
         outer = transaction;
     }
 

@@ -63,6 +63,12 @@ public final class CapturableTypes {
         return TypeRules.find(type) == null;
     }
 
+    /** Returns whether a call is rejected if it has to copy an instance of exactly this class. */
+    public static boolean isRefused(Class<?> type) {
+        TypeRules.Rule rule = TypeRules.find(type);
+        return rule != null && rule.kind() == Kind.REFUSED && !type.isEnum();
+    }
+
     /**
      * Does nothing.
      *

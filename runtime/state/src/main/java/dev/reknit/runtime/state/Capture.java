@@ -191,7 +191,7 @@ final class Capture implements Codec.References {
         if (refuses) {
             throw new StateCaptureException(
                     part.place() + " cannot be captured: " + part.reason()
-                            + ". Annotate the field with @Ephemeral, or make it transient, if it is not part of the state",
+                            + ". Annotate the field with @Ephemeral if it is not part of the state",
                     part.cause());
         }
         unsaved.add(part);

@@ -354,8 +354,7 @@ class CheckpointGateTest {
         assertThatThrownBy(() -> account.spendThenThrow(Account.PLAIN, new Exception()))
                 .isInstanceOf(StateCaptureException.class)
                 .hasMessage("Account.part cannot be captured: it is a java.lang.Thread, which is running code and"
-                        + " cannot be rolled back. Annotate the field with @Ephemeral, or make it transient, if it"
-                        + " is not part of the state");
+                        + " cannot be rolled back. Annotate the field with @Ephemeral if it is not part of the state");
 
         assertThat(account.balance).isEqualTo(1);
         account.part = null;

@@ -218,6 +218,8 @@ class BackedUpTest {
             }
         }
         assertThat(second.get()).isEqualTo(how.equals("completes") ? "new" : "old");
+        writer.year(() -> Tree.write(MAY, "later"));
+        assertThat(MAY).hasContent("later");
     }
 
     @Test

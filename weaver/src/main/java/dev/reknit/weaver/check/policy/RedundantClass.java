@@ -9,7 +9,6 @@ import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
-import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -62,8 +61,6 @@ final class RedundantClass {
                     "applies to a class that extends " + Display.dotted(String.valueOf(type.superName()))
                             + ", whose code would run on the proxy, which has no state; keep an object of that"
                             + " class in a field instead");
-        } else if (type.annotation(Marks.REDUNDANT).isEmpty()) {
-            problems.error(at, "is carried by another annotation; put it on the class itself");
         } else if (!DurableCheck.isDurable(at)) {
             problems.error(
                     at,

@@ -9,6 +9,7 @@ import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.state.StateTypes;
+import dev.reknit.weaver.check.state.UncapturableFields;
 import dev.reknit.weaver.check.state.UnsaveableState;
 import dev.reknit.weaver.check.state.UnsupportedState;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -60,6 +61,8 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
      */
     public static JournalChoice of(Subject durable, List<MethodModel> journaled, Problems problems) {
         JournalChoice choice = choose(durable, journaled);
+        List<String> rejected = durable.type().isWoven() ? List.of() : rejectedFields(durable, choice);
+        rejected.forEach(each -> problems.error(durable, each));
         if (!choice.logsEffects() && declared(durable) == JournalMode.EFFECTS) {
             problems.error(
                     durable,
@@ -67,18 +70,21 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                     durable.annotation().value("journal"),
                     "AUTO, CALLS",
                     "is not possible, because " + choice.reason());
-        } else if (choice.inferred() && !journaled.isEmpty()) {
+        } else if (choice.inferred() && !journaled.isEmpty() && rejected.isEmpty()) {
             problems.warning(
                     WeaveCode.JOURNAL_LOGS_CALLS,
                     durable,
                     "logs calls, which recovery replays with their side effects, because " + choice.reason());
         }
-        if (choice.logsEffects() && !durable.type().isWoven()) {
-            UnsupportedState.of(durable, stateClasses(durable))
-                    .certain()
-                    .forEach(each -> problems.error(durable, each));
-        }
         return choice;
+    }
+
+    /** Describes the fields with which a call would throw. */
+    private static List<String> rejectedFields(Subject durable, JournalChoice choice) {
+        List<String> unsupported = choice.logsEffects()
+                ? UnsupportedState.of(durable, stateClasses(durable)).certain()
+                : List.of();
+        return unsupported.isEmpty() ? UncapturableFields.of(durable) : unsupported;
     }
 
     private static JournalMode declared(Subject durable) {

@@ -7,7 +7,6 @@ import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +52,6 @@ public final class DurableCheck {
         StateTypes state = StateTypes.of(at.type(), at.index());
         checkFormerNames(state);
         checkConstructors();
-        checkSecureRandoms();
         new GivenObjects(at, problems).check();
         BoundFields.check(at, problems);
         Constants.check(at, state, problems);
@@ -77,25 +75,6 @@ public final class DurableCheck {
                         "has a constructor that writes " + String.join(", ", written)
                                 + " after this(…), when the saved state is already recovered; pass it to the"
                                 + " constructor that is called, and write it there");
-            }
-        }
-    }
-
-    /**
-     * Rejects a final {@code SecureRandom}, which no call can capture. Other fields of that type may stay null, and a
-     * constructor argument may be an injected bean, so both are left to the runtime.
-     */
-    private void checkSecureRandoms() {
-        for (FieldModel each : at.type().fields()) {
-            if (each.isFinal()
-                    && State.has(each)
-                    && each.descriptor().equals("Ljava/security/SecureRandom;")
-                    && !GivenObjects.isGiven(at.type(), each)) {
-                String field = at.type().simpleName() + "." + each.name();
-                problems.error(
-                        at,
-                        field + " is a java.security.SecureRandom, whose sequence cannot be rewound, so it cannot be"
-                                + " saved; make " + field + " static or @Ephemeral");
             }
         }
     }

@@ -2,8 +2,11 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.RawClassFile;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -28,6 +31,12 @@ final class JdkTypes {
         return type != null
                 && (!Serializers.canHoldSaved(type)
                         || (ONCE_REPLAYED.matcher("L" + name + ";").matches() && lacksSerializer(name)));
+    }
+
+    /** Returns whether a name is that of a concrete JDK class whose objects cannot be rolled back. */
+    static boolean isUncapturable(String name) {
+        Class<?> type = RawClassFile.isPlatform(name) ? load(name) : null;
+        return type != null && !Modifier.isAbstract(type.getModifiers()) && CapturableTypes.isRefused(type);
     }
 
     /** Returns whether the type of a field selected replay in release 965233e2. */

@@ -233,7 +233,7 @@ public final class StateWalk {
                 unsupported.put(
                         step.path(),
                         step.path() + " is a " + step.declared() + ", which has no serializer, so it cannot be saved"
-                                + keepingData(step, Remedies.UNSUPPORTED));
+                                + keepingData(step, remedyForUnsupported(use.name())));
             }
             switch (verdict.kind()) {
                 case SHARED -> {}
@@ -242,6 +242,13 @@ public final class StateWalk {
                 case UNKNOWN -> searchIn(step, use);
             }
         }
+    }
+
+    /** A codec saves a value, but does not roll it back, so it is no remedy for a class that cannot be captured. */
+    private static String remedyForUnsupported(String name) {
+        return JdkTypes.isUncapturable(name)
+                ? "keep its data in supported types; if it holds no data"
+                : Remedies.UNSUPPORTED;
     }
 
     private boolean hasCodec(String name) {
@@ -410,7 +417,10 @@ public final class StateWalk {
         for (FieldModel field : type.fields()) {
             if (State.has(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);
-                String remedy = "; make " + simpleName(type) + "." + field.name() + " @Ephemeral or transient";
+                // A record is saved with all its components, whatever their annotations are.
+                String remedy = saved && (type.access() & Opcodes.ACC_RECORD) != 0
+                        ? "; remove " + field.name() + " from the record " + simpleName(type)
+                        : "; make " + simpleName(type) + "." + field.name() + " @Ephemeral";
                 if (field.isFinal() && field.descriptor().equals("Ljava/util/Comparator;")) {
                     continue; // A lambda that the constructor sets is saved by the name of the field.
                 }

@@ -141,7 +141,7 @@ final class AtomicCases {
 
         @Atomic
         @Expect("error: @Atomic: Connected.socket is a java.net.Socket, which holds an external resource, so it cannot"
-                + " be captured; make Connected.socket @Ephemeral or transient")
+                + " be captured; make Connected.socket @Ephemeral")
         void send() {}
     }
 

@@ -92,9 +92,9 @@ final class CheckpointedCases {
         @Checkpointed
         @Expect({
             "error: @Checkpointed: Fields.random is a java.util.SplittableRandom, whose sequence cannot be rewound,"
-                    + " so it cannot be captured; make Fields.random @Ephemeral or transient",
+                    + " so it cannot be captured; make Fields.random @Ephemeral",
             "error: @Checkpointed: Fields.sockets[][] is a java.net.Socket, which holds an external resource,"
-                    + " so it cannot be captured; make Fields.sockets @Ephemeral or transient"
+                    + " so it cannot be captured; make Fields.sockets @Ephemeral"
         })
         void change() {}
     }
@@ -119,8 +119,8 @@ final class CheckpointedCases {
 
         @Checkpointed
         @Expect({
-            "error: @Checkpointed: Order.customer.socket is a java.net.Socket, which holds an external resource, so it cannot be captured; make Customer.socket @Ephemeral or transient",
-            "error: @Checkpointed: Order.customer.thread is a java.lang.Thread, which is running code and cannot be rolled back, so it cannot be captured; make Party.thread @Ephemeral or transient"
+            "error: @Checkpointed: Order.customer.socket is a java.net.Socket, which holds an external resource, so it cannot be captured; make Customer.socket @Ephemeral",
+            "error: @Checkpointed: Order.customer.thread is a java.lang.Thread, which is running code and cannot be rolled back, so it cannot be captured; make Party.thread @Ephemeral"
         })
         void change() {}
     }
@@ -130,9 +130,9 @@ final class CheckpointedCases {
 
         @Checkpointed
         @Expect({
-            "error: @Checkpointed: Cart.items.key().x is a java.util.SplittableRandom, whose sequence cannot be rewound, so it cannot be captured; make Item.x @Ephemeral or transient",
+            "error: @Checkpointed: Cart.items.key().x is a java.util.SplittableRandom, whose sequence cannot be rewound, so it cannot be captured; make Item.x @Ephemeral",
             "error: @Checkpointed: Cart.items[][].x is a java.net.Socket, which holds an external resource, so"
-                    + " it cannot be captured; make Item.x @Ephemeral or transient"
+                    + " it cannot be captured; make Item.x @Ephemeral"
         })
         void change() {}
     }
@@ -152,7 +152,7 @@ final class CheckpointedCases {
 
         @Checkpointed
         @Expect("error: @Checkpointed: Piped.stream is a java.util.stream.IntStream, which has a position in data that"
-                + " cannot be read twice, so it cannot be captured; make Piped.stream @Ephemeral or transient")
+                + " cannot be read twice, so it cannot be captured; make Piped.stream @Ephemeral")
         void change() {}
     }
 
@@ -163,7 +163,7 @@ final class CheckpointedCases {
 
         @Checkpointed
         @Expect("error: @Checkpointed: Holder.sockets[] is a java.net.Socket, which holds an external resource,"
-                + " so it cannot be captured; make Holder.sockets @Ephemeral or transient")
+                + " so it cannot be captured; make Holder.sockets @Ephemeral")
         void change() {}
     }
 

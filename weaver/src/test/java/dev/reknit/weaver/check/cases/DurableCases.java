@@ -299,13 +299,13 @@ final class DurableCases {
         "error: @Checkpointed: Holder.listed is a"
                 + " dev.reknit.weaver.check.cases.DurableCases$Listed, which extends java.util.ArrayList and"
                 + " inherits its state, so it cannot be saved; keep the data in fields of a class that does not"
-                + " extend it; if it holds no data, make Holder.listed @Ephemeral or transient",
+                + " extend it; if it holds no data, make Holder.listed @Ephemeral",
         "error: @Checkpointed: Holder.lock is a java.util.concurrent.locks.ReentrantLock, which is"
-                + " not data, so it cannot be saved; make Holder.lock @Ephemeral or transient",
+                + " not data, so it cannot be saved; make Holder.lock @Ephemeral",
         "error: @Checkpointed: Holder.service is a java.util.concurrent.ExecutorService, which is"
-                + " not data, so it cannot be saved; make Holder.service @Ephemeral or transient",
+                + " not data, so it cannot be saved; make Holder.service @Ephemeral",
         "error: @Checkpointed: Holder.sockets[] is a java.net.Socket, which holds an external resource, so it cannot"
-                + " be saved; make Holder.sockets @Ephemeral or transient"
+                + " be saved; make Holder.sockets @Ephemeral"
     })
     static class Holder {
         private Listed listed;
@@ -320,22 +320,21 @@ final class DurableCases {
     @Checkpointed
     @Expect({
         "error: @Checkpointed: Unsaved.file is a java.io.FileInputStream, which has a position in data that cannot be read"
-                + " twice, so it cannot be saved; make Unsaved.file @Ephemeral or transient",
+                + " twice, so it cannot be saved; make Unsaved.file @Ephemeral",
         "error: @Checkpointed: Unsaved.future is a java.util.concurrent.ScheduledFuture<?>, whose progress other threads"
-                + " have seen, so it cannot be saved; make Unsaved.future @Ephemeral or transient",
+                + " have seen, so it cannot be saved; make Unsaved.future @Ephemeral",
         "error: @Checkpointed: Unsaved.iterator is a java.util.ListIterator<java.lang.String>, which has a position that"
-                + " cannot be set, so it cannot be saved; make Unsaved.iterator @Ephemeral or transient",
+                + " cannot be set, so it cannot be saved; make Unsaved.iterator @Ephemeral",
         "warning: @Checkpointed: Unsaved.order is a java.util.Comparator<java.lang.String>, and a lambda, which is code,"
-                + " cannot be saved; have a class of your own implement it, or make Unsaved.order @Ephemeral or transient",
+                + " cannot be saved; have a class of your own implement it, or make Unsaved.order @Ephemeral",
         "error: @Checkpointed: Unsaved.part is a java.util.Spliterator$OfInt, which has a position that cannot be set, so it"
-                + " cannot be saved; make Unsaved.part @Ephemeral or transient",
+                + " cannot be saved; make Unsaved.part @Ephemeral",
         "error: @Checkpointed: Unsaved.stream is a java.util.stream.Stream<java.lang.String>, which has a position in data"
-                + " that cannot be read twice, so it cannot be saved; make Unsaved.stream @Ephemeral or transient",
+                + " that cannot be read twice, so it cannot be saved; make Unsaved.stream @Ephemeral",
         "warning: @Checkpointed: Unsaved.owned.task is a java.lang.Runnable, and a lambda, which is code, cannot be saved;"
-                + " have a class of your own implement it, or make Owned.task @Ephemeral or transient",
+                + " have a class of your own implement it, or make Owned.task @Ephemeral",
         "warning: @Checkpointed: Unsaved.tasks[] is a java.util.function.Supplier<java.lang.String>, and a lambda, which is"
-                + " code, cannot be saved; have a class of your own implement it, or make Unsaved.tasks @Ephemeral or"
-                + " transient"
+                + " code, cannot be saved; have a class of your own implement it, or make Unsaved.tasks @Ephemeral"
     })
     static class Unsaved {
         private FileInputStream file;

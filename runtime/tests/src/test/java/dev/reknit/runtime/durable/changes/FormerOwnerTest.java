@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
@@ -9,9 +10,11 @@ import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.RefusedCallException;
+import dev.reknit.Retry;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -25,6 +28,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the former owner of a part is searched while calls and background work use it. */
 @Timeout(60)
@@ -81,6 +86,12 @@ class FormerOwnerTest {
 
         @Atomic(lockTimeout = 1, lockTimeoutUnit = ChronoUnit.MILLIS)
         static void weighAtOnce(Rack rack) {
+            rack.weigh();
+        }
+
+        @Retry(maxRetries = 10_000, delay = 1, maxDelay = 1)
+        @Atomic(lockTimeout = 1, lockTimeoutUnit = ChronoUnit.MILLIS)
+        static void weighWithRetry(Rack rack) {
             rack.weigh();
         }
     }
@@ -228,6 +239,37 @@ class FormerOwnerTest {
                     .isInstanceOf(LockTimeoutException.class)
                     .hasMessageContainingAll("Scale.weighAtOnce", "moved part", "reknit-checkpoints");
             assertThat(to.first().weight).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void atomicCallThatTimesOutInTheSearch_succeedsWithRetry_orALongerTimeout(boolean retries) {
+        try (World world = new World(disk)) {
+            Rack from = filled("from");
+            Rack to = new Rack("to");
+            to.put(from.take());
+            CompletableFuture<Boolean> rejected = new CompletableFuture<>();
+            holdInBackground(from, () -> {
+                rejected.join();
+                while (retries
+                        ? world.events(Event.AttemptFailed.class).isEmpty()
+                        : !InstanceLock.of(from).hasQueuedThreads()) {
+                    Thread.yield();
+                }
+            });
+            Throwable failure = catchThrowable(() -> Scale.weighAtOnce(to));
+            rejected.complete(true);
+
+            if (retries) {
+                Scale.weighWithRetry(to);
+            } else {
+                Scale.weigh(to);
+            }
+            assertThat(failure).hasMessageContainingAll("moved part", "Put @Retry on the atomic method, or raise its");
+        }
+        try (World world = new World(disk)) {
+            assertThat(new Rack("to").first().weight).isEqualTo(1);
         }
     }
 }

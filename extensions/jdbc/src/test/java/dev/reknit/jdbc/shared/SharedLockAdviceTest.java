@@ -1,0 +1,141 @@
+package dev.reknit.jdbc.shared;
+
+import static dev.reknit.runtime.Guard.policy;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.CheckpointDeadlockException;
+import dev.reknit.LockTimeoutException;
+import dev.reknit.Retry;
+import dev.reknit.jdbc.Instance;
+import dev.reknit.jdbc.TestDatabase;
+import dev.reknit.jdbc.Wallet;
+import dev.reknit.jdbc.WovenClasses;
+import dev.reknit.runtime.Guard;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Provokes the deadlock and the lock timeouts of a shared store, and then follows each remedy of their messages. */
+@Timeout(120)
+@Tag("integration")
+class SharedLockAdviceTest {
+    private static final Class<?> IMPATIENT = WovenClasses.load("ImpatientWallet");
+    private static final String RETRY_OR_RAISE =
+            "Retry it, or raise @Atomic(lockTimeout) for an atomic method and reknit.store.<name>.timeout for others";
+
+    private final DataSource database = TestDatabase.emptyInMemory();
+    private final SharedNode one = new SharedNode(database);
+    private final SharedNode impatient = new SharedNode(database).set("timeout", "1s");
+    private final SharedNode patient = new SharedNode(database).set("timeout", "100s");
+
+    @AfterEach
+    void close() {
+        List.of(one, impatient, patient).forEach(SharedNode::close);
+    }
+
+    @Test
+    void callThatTimesOut_succeedsWhenRetried_orWithALongerTimeout() {
+        Wallet.Rich holder = ann(one);
+        Wallet.Rich waiter = ann(impatient);
+        Wallet.Rich longWaiter = ann(patient);
+        List<CompletableFuture<?>> waiting = new ArrayList<>();
+        Runnable call = () -> waiter.add(100);
+        Runnable atomicCall = () -> waiter.atomically(call);
+
+        holder.atomicallyWith(holder, () -> {
+            holder.add(1);
+            waiting.add(start(patient, () -> longWaiter.add(2)));
+            assertTimeout(atomicCall, "which another call has locked");
+            waiting.add(start(impatient, () -> waiter.atomicallyWith(waiter, () -> waiter.add(3))));
+            Instance.await(() -> blockedSessions() == 2);
+            assertTimeout(call, "behind other calls of this process");
+        });
+        waiting.forEach(CompletableFuture::join);
+        start(impatient, call).join();
+        start(impatient, atomicCall).join();
+
+        assertThat(holder.amounts()).containsExactlyInAnyOrder(0L, 0L, 0L, 1L, 2L, 3L, 100L, 100L);
+    }
+
+    @Test
+    void deadlock_isAvoidedByPassingBothObjects_andResolvedByRetry() {
+        assertThatThrownBy(() -> cross(Runnable::run))
+                .cause()
+                .isInstanceOf(CheckpointDeadlockException.class)
+                .hasMessageContaining(
+                        "Pass both objects to an @Atomic method, which locks them in one order, or put @Retry on the outer call");
+        assertThat(changes()).isEqualTo(1);
+
+        Guard retry = Guard.of("crossing", policy(Retry.class).with(Retry::maxRetries, 100));
+        cross(call -> retry.run(call::run));
+        assertThat(changes()).isEqualTo(3);
+
+        CompletableFuture<?> opposite = start(patient, () -> transferOften(patient, "bob", "ann"));
+        transferOften(one, "ann", "bob");
+        opposite.join();
+        assertThat(changes()).isEqualTo(43);
+    }
+
+    /** Runs two calls, each of which holds one wallet before it changes the other. */
+    private void cross(Consumer<Runnable> outer) {
+        Phaser both = new Phaser(2);
+        CompletableFuture.allOf(
+                        start(one, () -> outer.accept(() -> holdAndAdd(one, "ann", "bob", both))),
+                        start(patient, () -> outer.accept(() -> holdAndAdd(patient, "bob", "ann", both))))
+                .join();
+    }
+
+    private static void holdAndAdd(SharedNode node, String held, String needed, Phaser both) {
+        node.get(held).atomically(() -> {
+            if (both.getPhase() == 0) {
+                both.arriveAndAwaitAdvance();
+            }
+            node.get(needed).add(1);
+        });
+    }
+
+    private static void transferOften(SharedNode node, String from, String to) {
+        for (int i = 0; i < 10; i++) {
+            node.transfer(from, to, () -> {});
+        }
+    }
+
+    private int changes() {
+        return one.get("ann").amounts().size() + one.get("bob").amounts().size();
+    }
+
+    private void assertTimeout(Runnable call, String reason) {
+        assertThatThrownBy(start(impatient, call)::join)
+                .cause()
+                .isInstanceOf(LockTimeoutException.class)
+                .hasMessageContainingAll(reason, RETRY_OR_RAISE);
+    }
+
+    private long blockedSessions() {
+        return new JdbcTemplate(database)
+                .queryForObject(
+                        "select count(*) from information_schema.sessions where blocker_id is not null", Long.class);
+    }
+
+    private static Wallet.Rich ann(SharedNode node) {
+        Wallet wallet = node.get(IMPATIENT, "ann");
+        wallet.add(0);
+        return (Wallet.Rich) wallet;
+    }
+
+    private static CompletableFuture<?> start(SharedNode node, Runnable task) {
+        return node.start(() -> {
+            task.run();
+            return true;
+        });
+    }
+}
