@@ -20,64 +20,73 @@ import org.jspecify.annotations.Nullable;
  * families of this enum, which are initialized when a search reaches them. No class or stored name has two serializers.
  */
 public enum BuiltIns {
-    TIMES,
-    LINKED,
-    IMMUTABLE,
-    HOLDERS,
-    ENUMS,
-    COMPARATORS,
-    VIEWS,
-    PLATFORM,
-    QUEUES,
-    ATOMICS,
-    CALENDARS,
-    OTHERS;
+    TIMES(false),
+    LINKED(false),
+    IMMUTABLE(false),
+    HOLDERS(false),
+    ENUMS(false),
+    COMPARATORS(false),
+    VIEWS(false),
+    PLATFORM(false),
+    QUEUES(true),
+    ATOMICS(true),
+    CALENDARS(true),
+    OTHERS(true);
 
     private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
 
+    /** True for the families that release 965233e2 lacked, since applications have codecs for their classes. */
+    private final boolean yieldsToCodec;
+
     private volatile boolean initialized;
+
+    BuiltIns(boolean yieldsToCodec) {
+        this.yieldsToCodec = yieldsToCodec;
+    }
 
     /** Returns the serializer of a JDK class or its tracked subclass; null if there is none. */
     public static @Nullable Serializer of(Class<?> type) {
+        Serializer common = common(type);
+        BuiltIns family = common == null ? familyOf(type) : null;
+        return family == null ? common : family.find(type);
+    }
+
+    /** Returns whether a codec takes precedence over the serializer of a class. */
+    public static boolean yieldsToCodec(Class<?> type) {
+        BuiltIns family = common(type) == null ? familyOf(type) : null;
+        return family != null && family.yieldsToCodec;
+    }
+
+    /** Returns the only family that can have a serializer for a class that is not common; null if there is none. */
+    private static @Nullable BuiltIns familyOf(Class<?> type) {
         if (Charset.class.isAssignableFrom(type) || Path.class.isAssignableFrom(type)) {
-            return PLATFORM.serializers().get(Charset.class.isAssignableFrom(type) ? Charset.class : type);
+            return PLATFORM;
         }
-        if (!isOfJdk(type.getName())
-                && type.getClassLoader() == null
+        if (type.getClassLoader() == null
                 && (Calendar.class.isAssignableFrom(type) || TimeZone.class.isAssignableFrom(type))) {
-            return CALENDARS.serializers().get(type);
+            return CALENDARS;
         }
-        boolean candidate =
-                isOfJdk(type.getName()) || type.getPackageName().equals(TrackedArrayList.class.getPackageName());
-        if (!candidate || type.isInterface() || type == Object.class) {
-            return null;
-        }
-        Serializer common = common(jdkName(type));
-        if (common != null) {
-            return common;
-        }
-        for (BuiltIns family : values()) {
-            Serializer found = family.serializers().get(type.getSuperclass() == EnumSet.class ? EnumSet.class : type);
-            if (found != null) {
-                return found;
+        if (isCandidate(type)) {
+            for (BuiltIns family : values()) {
+                if (family.find(type) != null) {
+                    return family;
+                }
             }
         }
         return null;
     }
 
-    /**
-     * Returns whether a codec takes precedence over the serializer of a class. That holds for the families that release
-     * 965233e2 lacked, for which applications have codecs.
-     */
-    public static boolean yieldsToCodec(Class<?> type) {
-        for (BuiltIns family : values()) {
-            if (family.compareTo(QUEUES) >= 0
-                    && family.initialized
-                    && family.serializers().containsKey(type)) {
-                return true;
-            }
+    private @Nullable Serializer find(Class<?> type) {
+        if (Charset.class.isAssignableFrom(type)) {
+            return serializers().get(Charset.class);
         }
-        return false;
+        return serializers().get(type.getSuperclass() == EnumSet.class ? EnumSet.class : type);
+    }
+
+    private static boolean isCandidate(Class<?> type) {
+        return (isOfJdk(type.getName()) || type.getPackageName().equals(TrackedArrayList.class.getPackageName()))
+                && !type.isInterface()
+                && type != Object.class;
     }
 
     /** Returns whether a class or interface of the JDK, or one of its subtypes, has a serializer. */
@@ -107,6 +116,10 @@ public enum BuiltIns {
             BY_NAME.put(name, found);
         }
         return found.orElse(null);
+    }
+
+    private static @Nullable Serializer common(Class<?> type) {
+        return isCandidate(type) ? common(jdkName(type)) : null;
     }
 
     /** Returns the one serializer of a common class, whether it is asked for by its class name or its stored name. */
