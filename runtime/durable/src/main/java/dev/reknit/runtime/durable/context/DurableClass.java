@@ -4,10 +4,13 @@ import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
 import dev.reknit.OnDivergence;
 import dev.reknit.Recover;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.journal.JournaledMethods;
+import dev.reknit.runtime.store.Stores;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
@@ -176,6 +179,16 @@ public record DurableClass(
                 || type == Short.class
                 || type == Byte.class
                 || type == Character.class;
+    }
+
+    /** Reknit's own objects, such as those of workflows, decide for themselves which calls are atomic. */
+    public boolean isOfRuntime() {
+        return StoreChoice.class.isAssignableFrom(type);
+    }
+
+    /** Returns whether all calls and removals of its objects join the surrounding transaction. Its store is open. */
+    public boolean joinsTransactions(Environment environment) {
+        return !isOfRuntime() && Stores.of(environment).joinsTransactions(store);
     }
 
     /**

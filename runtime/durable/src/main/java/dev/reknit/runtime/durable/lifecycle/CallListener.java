@@ -10,7 +10,6 @@ import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.journal.EffectLogging;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournalOwner;
@@ -20,7 +19,6 @@ import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.store.Stores;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +46,8 @@ final class CallListener implements JournalOwner, CommitTarget {
         this.context = durable.context();
         this.calls = durable.calls();
         this.checkpointer = durable.checkpointer();
-        this.joinsTransactions = !isOfRuntime()
-                && Stores.of(context.store().environment())
-                        .joinsTransactions(context.type().store());
-    }
-
-    /** Reknit's own objects, such as those of workflows, decide for themselves which calls are atomic. */
-    private boolean isOfRuntime() {
-        return context.object() instanceof StoreChoice;
+        this.joinsTransactions =
+                context.type().joinsTransactions(context.store().environment());
     }
 
     DurableObject durable() {
@@ -150,7 +142,9 @@ final class CallListener implements JournalOwner, CommitTarget {
         if (calls.callEnded(log, from, settled)) {
             calls.earlyReads().changed();
             checkpointer.changedByCall();
-            if (CheckpointGate.hasPools() && !joinsTransactions && !isOfRuntime()) {
+            if (CheckpointGate.hasPools()
+                    && !joinsTransactions
+                    && !context.type().isOfRuntime()) {
                 transactions().changedAlone();
             }
         }

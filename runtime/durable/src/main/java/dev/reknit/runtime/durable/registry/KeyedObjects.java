@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.registry;
 
 import dev.reknit.RefusedCallException;
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
@@ -14,11 +13,9 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.ObjectHome;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.durable.outbox.OutboxSweep;
-import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.store.Stores;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
 import java.util.Map;
@@ -53,6 +50,9 @@ public final class KeyedObjects {
     private final Map<Identity, Activation> loading = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable OutboxSweep> sweep = new AtomicReference<>();
     private volatile @Nullable Function<Object, ?> registered;
+
+    /** Created by the first removal that joins a transaction. A race only creates a second one. */
+    private volatile @Nullable CheckpointGate removalGate;
 
     KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, boolean replicated) {
         Class<?> declared = DurableClass.keyType(type.type());
@@ -142,9 +142,9 @@ public final class KeyedObjects {
         ObjectHome home = durables.home(type);
         if (runningUnit() == null) {
             CheckpointWriter.checkOutsideCalls();
-            if (joinsTransactions()) {
-                TransactionUnit.join(
-                        CheckpointGate.ofAttempts(MethodHandles.lookup(), "remove", "(Ljava/lang/Object;)Z", false));
+            // As with calls, a removal by a factory belongs to the construction, which no rollback undoes.
+            if (type.joinsTransactions(durables.environment()) && !Activation.isActive()) {
+                TransactionUnit.join(removalGate());
             }
         }
         AtomicUnit unit = runningUnit();
@@ -157,11 +157,13 @@ public final class KeyedObjects {
         return UndoLog.current() == null ? null : AtomicUnit.current();
     }
 
-    /** As for calls, this excludes Reknit's own objects, and the code of a factory. */
-    private boolean joinsTransactions() {
-        return !StoreChoice.class.isAssignableFrom(type.type())
-                && !Activation.isActive()
-                && Stores.of(Environment.current()).joinsTransactions(type.store());
+    private CheckpointGate removalGate() {
+        CheckpointGate gate = removalGate;
+        if (gate == null) {
+            gate = CheckpointGate.ofAttempts(MethodHandles.lookup(), "remove", "(Ljava/lang/Object;)Z", false);
+            removalGate = gate;
+        }
+        return gate;
     }
 
     /** Returns the identity for a key or its text. */
