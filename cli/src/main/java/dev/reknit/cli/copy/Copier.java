@@ -8,6 +8,7 @@ import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -94,9 +95,7 @@ public record Copier(
         Scratch.with(path -> {
             try (Folder files = DiskFolder.open(path)) {
                 StoreCopy.make(from, files);
-                if (from.list().contains(StoreLayout.WORKFLOWS)) {
-                    files.create(StoreLayout.WORKFLOWS).close();
-                }
+                setResumesRuns(files, resumesRuns(from));
                 Folder named = new ForwardingFolder(files) {
                     @Override
                     public String toString() {
@@ -142,7 +141,7 @@ public record Copier(
             History.of(from)
                     .branch(History.Cause.COPY, found.verification().last(), begun)
                     .saveIn(files);
-            to.setResumesRuns(isMove && from.list().contains(StoreLayout.WORKFLOWS));
+            setResumesRuns(files, isMove && resumesRuns(from));
             checkUnused();
             to.finish();
             return new Result(true, found, null);
@@ -210,11 +209,27 @@ public record Copier(
                 writer.writeRuns(runs -> from.copyRunsTo(new Both(expected, runs, expected::isPaused)));
             }
             StoreLayout.setCopyId(files, ""); // The journal is new, so the store is an original.
-            to.setResumesRuns(isMove);
+            setResumesRuns(files, isMove);
             Inventory found = verify(expected, new StoreContents.Unshared(target, files, keys));
             Findings checked = Findings.of(files, keys);
             to.finish();
             return new Result(true, checked, found);
+        }
+    }
+
+    /** Returns whether the next start resumes the unfinished workflow runs, instead of pausing them. */
+    private static boolean resumesRuns(Folder files) throws IOException {
+        return files.list().contains(StoreLayout.WORKFLOWS);
+    }
+
+    private static void setResumesRuns(Folder files, boolean resumes) throws IOException {
+        boolean exists = resumesRuns(files);
+        if (resumes && !exists) {
+            try (DataFile marker = files.create(StoreLayout.WORKFLOWS)) {
+                marker.force();
+            }
+        } else if (!resumes && exists) {
+            files.delete(StoreLayout.WORKFLOWS);
         }
     }
 

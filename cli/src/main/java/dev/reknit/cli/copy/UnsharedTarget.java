@@ -2,7 +2,6 @@ package dev.reknit.cli.copy;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.StorePlace;
-import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.StoreLayout;
@@ -78,18 +77,6 @@ final class UnsharedTarget implements AutoCloseable {
         }
         deleteAll(files);
         return files;
-    }
-
-    /** Sets whether the next start resumes the unfinished workflow runs, instead of pausing them. */
-    void setResumesRuns(boolean resumes) throws IOException {
-        boolean exists = files.list().contains(StoreLayout.WORKFLOWS);
-        if (resumes && !exists) {
-            try (DataFile marker = files.create(StoreLayout.WORKFLOWS)) {
-                marker.force();
-            }
-        } else if (!resumes && exists) {
-            files.delete(StoreLayout.WORKFLOWS);
-        }
     }
 
     void finish() throws IOException {
