@@ -109,10 +109,15 @@ final class Tenure {
     @Nullable
     Term check() throws IOException {
         Term last = terms.last();
-        if (last == null || ticket().owns(last) || (isRestored() && supersedesTheSite())) {
+        if (last == null || ticket().owns(last)) {
             return last;
         }
-        rejectUnreplacedHistory();
+        Download download = new Download(site, ObjectName.STORE);
+        Manifest there = isRestored() ? download.newestIndex() : null;
+        if (there != null && supersedesTheSite(download, there)) {
+            return last;
+        }
+        rejectUnreplacedHistory(download, there);
         Term next = terms.read(ticket().token() + 1);
         throw ticket().owns(terms.read(ticket().token()))
                 ? takenOver(next == null || ticket().owns(next) ? last : next)
@@ -120,22 +125,15 @@ final class Tenure {
     }
 
     /** Returns whether the site has this store, in a history that a restore has replaced with the store's own. */
-    private boolean supersedesTheSite() throws IOException {
-        Download download = new Download(site, ObjectName.STORE);
-        Manifest there = download.newestIndex();
-        if (there == null) {
-            return false;
-        }
+    private boolean supersedesTheSite(Download download, Manifest there) throws IOException {
         // The ticket names the folder's former history, even if an interrupted restore has deleted the history files.
         boolean wasInThisFolder = isRestored() && there.history().id() == ticket().history();
         return (wasInThisFolder || history.supersedes(there.history())) && isSameStore(download, there);
     }
 
     /** Throws if this store was restored, and the site has it in a history that the restore has not replaced. */
-    private void rejectUnreplacedHistory() throws IOException {
-        Download download = new Download(site, ObjectName.STORE);
-        Manifest there = isRestored() ? download.newestIndex() : null;
-        if (there != null && there.history().id() != history.id() && isSameStore(download, there)) {
+    private void rejectUnreplacedHistory(Download download, @Nullable Manifest there) throws IOException {
+        if (there != null && isRestored() && there.history().id() != history.id() && isSameStore(download, there)) {
             throw new StoreFailedException(
                     "The store in " + folder + " cannot be shipped to " + site + ": the site has history "
                             + there.history() + ", which the restore of this store has not replaced. To abandon that"
@@ -224,14 +222,14 @@ final class Tenure {
         }
         long shared = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
         cut = -1;
-        if (index == null ? isRestored() : supersedesTheSite()) {
+        if (index == null ? isRestored() : supersedesTheSite(download, index)) {
             cut = Math.min(shared, position);
             abandonedUpTo = position;
             shipped(0, 0);
             return;
         }
         if (position > Math.min(shared, ticket().resumedAt())) {
-            rejectUnreplacedHistory();
+            rejectUnreplacedHistory(download, index);
             throw notOurs("its journal goes up to position " + position + ", and this is an older copy, of position "
                     + Math.min(shared, ticket().resumedAt()));
         }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.Keys;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
@@ -100,10 +99,10 @@ final class OrderedSplices implements PieceTable.Observer {
             }
             Collection<?> keys = collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection;
             if (!each.keepsKeys) {
-                read(each.removed, reader, isMap).forEach(key -> keys.remove(checked(key)));
+                read(each.removed, reader, isMap).forEach(key -> keys.remove(PatchEntries.checkedKey(collection, key)));
             }
             for (int i = 0; i < added.size(); i++) {
-                Object key = checked(added.get(i));
+                Object key = PatchEntries.checkedKey(collection, added.get(i));
                 if (collection instanceof Map<?, ?> map) {
                     ((Map<@Nullable Object, @Nullable Object>) map).put(key, added.get(++i));
                 } else {
@@ -139,12 +138,5 @@ final class OrderedSplices implements PieceTable.Observer {
         }
         reader.goBack(place);
         return read;
-    }
-
-    private @Nullable Object checked(@Nullable Object key) {
-        if (!Keys.isFoundByBytes(collection, key)) {
-            throw PatchEntries.declined("a key that is not a value");
-        }
-        return key;
     }
 }

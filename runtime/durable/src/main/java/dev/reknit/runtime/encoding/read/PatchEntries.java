@@ -93,6 +93,14 @@ final class PatchEntries {
         return new StateReadException("A record with " + found + " cannot be applied in place");
     }
 
+    /** Returns a key of a collection if it is a value; otherwise declines the record. */
+    static @Nullable Object checkedKey(Object collection, @Nullable Object key) {
+        if (!Keys.isFoundByBytes(collection, key)) {
+            throw declined("a key that is not a value");
+        }
+        return key;
+    }
+
     void apply(byte[] entries) {
         loader.record(RecordSink.OBJECTS, takeChanges(new ByteInput(entries, 0, entries.length)));
         int whole = slots.count();
@@ -246,11 +254,10 @@ final class PatchEntries {
     private void changeKeys(Object collection) {
         while (!reader.atEnd()) {
             boolean isThere = reader.bool();
-            boolean isObject = reader.bytes[reader.at] == Tag.OBJECT;
-            Object key = isObject ? null : reader.takeReference();
-            if (isObject || !Keys.isFoundByBytes(collection, key)) {
-                throw declined("a key that is not a value");
+            if (reader.bytes[reader.at] == Tag.OBJECT) {
+                throw declined("an object as a key");
             }
+            Object key = checkedKey(collection, reader.takeReference());
             if (collection instanceof Map<?, ?> map && isThere) {
                 ((Map<@Nullable Object, @Nullable Object>) map).put(key, reader.takeReference());
             } else if (collection instanceof Map<?, ?> map) {
