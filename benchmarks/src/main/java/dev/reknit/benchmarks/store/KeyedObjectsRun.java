@@ -131,7 +131,7 @@ public final class KeyedObjectsRun {
                         threads, Arrays.toString(reknit), Arrays.toString(sqlite));
             }
         }
-        reopen(folder, carts);
+        reopen(folder);
     }
 
     /** Runs turns until the JIT has settled, and returns their number. */
@@ -147,7 +147,7 @@ public final class KeyedObjectsRun {
         return turns;
     }
 
-    private static void reopen(Path folder, int carts) throws IOException {
+    private static void reopen(Path folder) throws IOException {
         Reknit.shutdown();
         long start = System.nanoTime();
         Checkpoints.get(Cart.class, "user0").add();
@@ -157,8 +157,8 @@ public final class KeyedObjectsRun {
         try (Stream<Path> files = Files.list(folder)) {
             long[] sizes = files.mapToLong(each -> each.toFile().length()).toArray();
             System.out.printf(
-                    "opened in %d ms; whole heap: %d bytes per key; %d files, %d MiB%n",
-                    millis, heap / carts, sizes.length, Arrays.stream(sizes).sum() >> 20);
+                    "opened in %d ms; whole heap: %d MiB; %d files, %d MiB%n",
+                    millis, heap >> 20, sizes.length, Arrays.stream(sizes).sum() >> 20);
         }
     }
 

@@ -106,6 +106,36 @@ class DurableRefusalsTest {
     }
 
     @Test
+    void beanOfAClosedStore_isUnregistered() throws Exception {
+        MBeanServer server = MBeanServerFactory.newMBeanServer();
+        StoreBean bean;
+        ObjectName name;
+        try (World world = new World(disk)) {
+            bean = new StoreBean(DurableObject.of(new Stock("main")).store());
+            name = bean.registerWith(server);
+            assertThat(server.isRegistered(name)).isTrue();
+        }
+        assertThat(server.isRegistered(name)).isFalse();
+
+        assertThat(server.isRegistered(bean.registerWith(server))).isFalse();
+    }
+
+    @Test
+    void closingAStore_keepsTheBeanThatHasReplacedItsOwn() throws Exception {
+        MBeanServer server = MBeanServerFactory.newMBeanServer();
+        try (World outer = new World(disk)) {
+            StoreBean lasting =
+                    new StoreBean(DurableObject.of(new Stock("main")).store());
+            ObjectName name;
+            try (World inner = new World(new SimulatedDisk())) {
+                name = new StoreBean(DurableObject.of(new Stock("main")).store()).registerWith(server);
+                assertThat(lasting.registerWith(server)).isEqualTo(name);
+            }
+            assertThat(server.isRegistered(name)).isTrue();
+        }
+    }
+
+    @Test
     void beanOfAStore_showsAndWritesCheckpoints() throws Exception {
         try (World world = new World(disk)) {
             Stock stock = new Stock("main");

@@ -8,6 +8,7 @@ import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.Measures;
+import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.ErrorStream;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import javax.management.MBeanOperationInfo;
 import javax.management.MBeanParameterInfo;
@@ -40,7 +42,7 @@ public final class StoreBean implements StoreMXBean {
      * {@code false}.
      */
     static void register(DurableStore store) {
-        if ("false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
+        if (store.isClosed() || "false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
             return;
         }
         try {
@@ -54,18 +56,50 @@ public final class StoreBean implements StoreMXBean {
         }
     }
 
+    /** Registers this bean until its store is closed, since the bean keeps the store's indexes in memory. */
     public ObjectName registerWith(MBeanServer server) throws JMException {
         ObjectName name = new ObjectName("dev.reknit:type=Store,name=" + ObjectName.quote(store.toString()));
         if (server.isRegistered(name)) {
-            server.unregisterMBean(name); // Replace the bean that a closed store with this name has left registered.
+            server.unregisterMBean(name); // Another class loader or test context has a store with this name.
         }
-        return server.registerMBean(new Described(this), name).getObjectName();
+        Registered bean = new Registered(this, server, name);
+        server.registerMBean(bean, name);
+        store.context().extend(bean);
+        if (store.isClosed()) {
+            bean.closed(); // The store may have been closed before it was extended.
+        }
+        return name;
     }
 
-    /** Adds the names and descriptions of parameters for JMX clients. */
-    private static final class Described extends DescribedBean {
-        Described(StoreBean bean) {
+    /** The bean in a server. It adds the names and descriptions of parameters for JMX clients. */
+    private static final class Registered extends DescribedBean implements StoreExtension {
+        private final MBeanServer server;
+        private final ObjectName name;
+        private volatile boolean isRemoved;
+
+        Registered(StoreBean bean, MBeanServer server, ObjectName name) {
             super(bean, StoreMXBean.class);
+            this.server = server;
+            this.name = name;
+        }
+
+        @Override
+        public void postDeregister() {
+            super.postDeregister();
+            isRemoved = true;
+        }
+
+        @Override
+        public void closed() {
+            try {
+                if (!isRemoved) {
+                    server.unregisterMBean(name);
+                }
+            } catch (InstanceNotFoundException gone) {
+                // Another thread has just removed it.
+            } catch (JMException | RuntimeException failure) {
+                ErrorStream.print(RuntimeCode.MBEAN_REMOVAL_FAILED.with(name, failure));
+            }
         }
 
         @Override
