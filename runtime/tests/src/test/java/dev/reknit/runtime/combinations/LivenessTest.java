@@ -132,7 +132,8 @@ class LivenessTest {
                         .with(CircuitBreaker::delay, 2_000L));
             }
             if (random.nextInt(3) == 0) {
-                // Each level of a call takes a permit of a shared limit, which must exceed the healthy load.
+                // A call takes up to three permits of a shared limit, and wastes up to two if an inner level is
+                // rejected. With a limit of 4, the retry of each call can therefore delay the next call indefinitely.
                 policies.add(
                         policy(RateLimit.class).with(RateLimit::name, name()).with(RateLimit::value, 8));
             }
