@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -51,6 +53,11 @@ class IsolatedStoresTest {
     @ValueSource(booleans = {false, true})
     void unannotatedTests_haveTheirOwnBreakersLimitsAndBudgets(boolean parallel) {
         run(true, parallel, Guarded.class);
+    }
+
+    @Test
+    void isolatedStores_haveNoBackupOrShippingTarget() {
+        run(true, false, WithTargets.class);
     }
 
     @Test
@@ -161,6 +168,22 @@ class IsolatedStoresTest {
         @RepeatedTest(2)
         void shares() {
             assertThat(folder()).isEqualTo(atConstruction);
+        }
+    }
+
+    @ReknitTest
+    static class WithTargets {
+        @Test
+        void ignoresThem(Environment environment, @TempDir Path real) {
+            for (String each : List.of("backup.to", "ship.to")) {
+                environment.configuration().set("reknit.store.default." + each, real.toString());
+                assertThat(Stores.of(environment).settings(Stores.DEFAULT, null).textOfPart(each))
+                        .isEmpty();
+            }
+
+            Stores.of(environment).named(Stores.DEFAULT);
+
+            assertThat(real).isEmptyDirectory();
         }
     }
 
