@@ -107,7 +107,10 @@ sealed interface StoreContents {
             throw new CannotException("The runs in " + place + " cannot be read. Use the same version of all jars.");
         }
 
-        /** Returns whether any object or run is encrypted. */
+        /**
+         * Returns whether any object or run is encrypted. Each object has its own files, so no object tells about the
+         * others, and an unencrypted store is read whole.
+         */
         @Override
         public boolean isEncrypted() {
             AtomicBoolean any = new AtomicBoolean(runs(keys).isEncrypted());
