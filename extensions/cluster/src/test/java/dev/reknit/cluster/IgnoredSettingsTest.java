@@ -52,9 +52,9 @@ class IgnoredSettingsTest {
                 "'' | a=1,b=2 | type",
                 "'' | '' | type",
                 "cluster | '' | members",
+                "cluster | a=1, | members",
                 "cluster | b=2 | members",
                 "cluster | a=1 |",
-                "cluster | a=1, |",
                 "folder | a=1,b=2 |"
             })
     void memberThatWouldRunAloneByMistake_doesNotStart(String type, String members, String property) throws Exception {

@@ -139,11 +139,14 @@ public record ClusterSettings(
         String type = settings.text("type", "");
         String self = settings.text(MEMBER, "");
         String prefix = "reknit.store." + settings.name() + ".";
-        String list = settings.text(MEMBERS, "");
+        String list = settings.text(MEMBERS, "").strip();
         if (!type.equals(TYPE)) {
             return type.isEmpty() && !(list.isEmpty() && self.isEmpty()) ? prefix + "type" : null;
         }
-        return self.isEmpty() || members(settings).containsKey(self) ? null : prefix + MEMBERS;
+        // A list ends with a comma if its line lacks the backslash that would continue it.
+        boolean incomplete =
+                list.endsWith(",") || (!self.isEmpty() && !members(settings).containsKey(self));
+        return incomplete ? prefix + MEMBERS : null;
     }
 
     private static String voterAddress(StoreSettings settings, Map<String, String> members, String self) {
