@@ -116,6 +116,14 @@ class AdviceTest {
                             + " final List<Piece> pieces = new ArrayList<>(); Object show() { return pieces; } @Journaled void step() { pieces.add(new Piece(\"ann\")); }",
                     "[ann, ann]"),
             new Case(
+                    "Dispensable",
+                    COUNT
+                            + "static class Piece { transient String owner; Piece(String by) { owner = by; } } final List<Piece> pieces = new ArrayList<>();",
+                    "WARNING|without owner|make them @Ephemeral if null or 0 will do",
+                    "static class Piece { @Ephemeral transient String owner; Piece(String by) { owner = by; } public String toString() { return owner; } }"
+                            + " final List<Piece> pieces = new ArrayList<>(); Object show() { return pieces; } @Journaled void step() { pieces.add(new Piece(\"ann\")); }",
+                    "[null, ann]"),
+            new Case(
                     "Filled",
                     "final transient List<Integer> index = new ArrayList<>(); int n; Object show() { return index; } @Journaled void step() { index.add(n++); }",
                     "WARNING|logs calls|rebuild them in an @AfterRecovery method",

@@ -22,7 +22,12 @@ class ClosedModuleTest {
     Path folder;
 
     private Class<?> closedClass() throws IOException, ClassNotFoundException {
-        Path info = Files.writeString(folder.resolve("module-info.java"), "module closed.one { exports p; }");
+        return classInModule("");
+    }
+
+    private Class<?> classInModule(String directive) throws IOException, ClassNotFoundException {
+        Path info = Files.writeString(
+                folder.resolve("module-info.java"), "module closed.one { exports p; " + directive + " }");
         Path source =
                 Files.writeString(Files.createDirectories(folder.resolve("p")).resolve("Closed.java"), """
                 package p;
@@ -57,6 +62,18 @@ class ClosedModuleTest {
                 .hasMessageStartingWith(
                         "Object[][0] cannot be captured: it is a p.Closed, whose package is not open; module"
                                 + " closed.one must declare \"opens p\"");
+    }
+
+    @Test
+    void packageThatIsOpenedAsAdvised_isRolledBack() throws Exception {
+        Class<?> type = classInModule("opens p;");
+        Object opened = type.getConstructor().newInstance();
+        GraphSnapshot snapshot = Snapshots.of(new Object[] {opened});
+        type.getMethod("value", int.class).invoke(opened, 2);
+
+        assertThat(snapshot.restore()).isEmpty();
+
+        assertThat(type.getMethod("value").invoke(opened)).isEqualTo(1);
     }
 
     @Test

@@ -318,6 +318,21 @@ class LeftAloneTest {
     }
 
     @Test
+    void partThatIsChangedWhileItsObjectIsReferenced_isSaved() {
+        try (World world = world()) {
+            Plant plant = new Plant();
+            Leaf leaf = plant.grow();
+            Garbage.awaitCollected(new WeakReference<>(new Object()));
+            leaf.size++;
+            Checkpoints.checkpoint(plant);
+            assertThat(world.events(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
+        }
+        try (World world = world()) {
+            assertThat(new Plant().leaf.size).isEqualTo(2);
+        }
+    }
+
+    @Test
     void objectThatIsOnlyRead_isNotSavedAndIsLetGo() {
         try (World world = world()) {
             Roster read = new Roster();

@@ -118,9 +118,24 @@ class VerificationTest {
     static final class Counter {
         private int count;
 
+        @Ephemeral
+        private int attempts;
+
         @Checkpointed
         void failAfterWorker() {
             CompletableFuture.runAsync(() -> count++).join();
+            throw new IllegalStateException("failed at " + count);
+        }
+
+        @Checkpointed
+        void failAfterOwnChange() {
+            count += CompletableFuture.supplyAsync(() -> 1).join();
+            throw new IllegalStateException("failed at " + count);
+        }
+
+        @Checkpointed
+        void failAfterWorkerOnEphemeralField() {
+            CompletableFuture.runAsync(() -> attempts++).join();
             throw new IllegalStateException("failed at " + count);
         }
     }
@@ -220,6 +235,19 @@ class VerificationTest {
                     .isInstanceOf(AssertionError.class)
                     .hasMessageContaining("Counter.count is 1 after the rollback, but was 0 before the call");
             shop.sell("rice");
+        });
+    }
+
+    @Test
+    void changeThatARollbackLeaves_passesOnTheCallingThreadOrInAnEphemeralField() {
+        run(Level.STRICT, world -> {
+            assertThatThrownBy(new Counter()::failAfterWorker)
+                    .hasMessageContaining("only in woven code on the calling thread, or mark the field @Ephemeral");
+
+            Counter counter = new Counter();
+            assertThatThrownBy(counter::failAfterOwnChange).hasMessage("failed at 1");
+            assertThatThrownBy(counter::failAfterWorkerOnEphemeralField).hasMessage("failed at 0");
+            assertThat(List.of(counter.count, counter.attempts)).containsExactly(0, 1);
         });
     }
 
