@@ -53,8 +53,13 @@ class DurableIT {
         assertThat(result.errors())
                 .contains("com.acme.Shelf.put(Item) was not called, since its changes would not be saved")
                 .contains("not possible in a loaded class: its objects would need members that it does not have; start"
-                        + " the program with -javaagent, or weave it at build time");
+                        + " the program with -javaagent, before other agents, or weave it at build time");
         assertThat(folder.resolve("store")).doesNotExist();
+
+        String other = "-javaagent:" + early + "=" + Shelf.class.getName();
+        assertThat(shelf().agent().option(other).argument("put").run().ok().out())
+                .isEqualTo("[plain0, later1noted]\n");
+        assertThat(shelf().agent().option(other).run().ok().out()).isEqualTo("[plain0, later1noted]\n");
     }
 
     @Test

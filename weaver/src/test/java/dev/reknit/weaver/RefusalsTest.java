@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** What cannot be woven is refused with a sentence; each is pinned here. */
 class RefusalsTest {
-    private static final String CURE = "; start the program with -javaagent, or weave it at build time";
+    private static final String CURE =
+            "; start the program with -javaagent, before other agents, or weave it at build time";
 
     abstract static class Bodiless {
         @Retry(jitter = 0)

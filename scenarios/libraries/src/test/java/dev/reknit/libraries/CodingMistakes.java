@@ -503,6 +503,24 @@ final class CodingMistakes {
                             "1",
                             plain(UNDO + "@Ephemeral Object in = new java.io.StringReader(\"\");")),
                     of(
+                            "PrivateResource",
+                            plain(UNDO + "private Object in = new java.io.StringReader(\"\");"),
+                            "Self.in cannot be captured|@Ephemeral",
+                            "1",
+                            plain(UNDO + "@Ephemeral private Object in = new java.io.StringReader(\"\");")),
+                    of(
+                            "SecureAsRandom",
+                            durable(STEP + "private Random random = new java.security.SecureRandom();"),
+                            "Self.random|@Ephemeral",
+                            "2",
+                            durable(STEP + "@Ephemeral private Random random = new java.security.SecureRandom();")),
+                    of(
+                            "Generator",
+                            plain(UNDO + "static class Dice extends Random { } Random random = new Dice();"),
+                            "allowed: java.util.Random itself",
+                            "1",
+                            plain(UNDO + "Random random = new Random();")),
+                    of(
                             "ListView",
                             plain(
                                     "transient final List<Integer> all = new Vector<>(); final List<Integer> view = Collections.unmodifiableList(all); Object show() { return view.size(); } @Checkpointed void fail() { all.add(view.size()); throw new ArithmeticException(); } void step() { try { fail(); } catch (ArithmeticException e) { for (Throwable each : e.getSuppressed()) { throw (RuntimeException) each; } } }"),

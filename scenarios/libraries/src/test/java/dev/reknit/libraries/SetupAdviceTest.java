@@ -182,6 +182,31 @@ class SetupAdviceTest {
         assertThat(advised.run("com.acme.Main")).containsExactly("2 2");
     }
 
+    @Test
+    void classThatReplaysBecauseOfAnUnwovenClass_logsEffectsOnceThatModuleIsState() throws Exception {
+        String order = "package org.parts; public class Order { final Object lock = new Object(); public int count; }";
+        String main = """
+                package com.acme;
+                @Checkpointed public class Main {
+                    Properties settings = new Properties();
+                    org.parts.Order order = new org.parts.Order();
+                    @Journaled int step() { return ++order.count; }
+                    public static void main(String[] arguments) {
+                        System.out.println(new Main().step());
+                        Runtime.getRuntime().halt(0);
+                    }
+                }""";
+        assertThat(new Project(BUILD, folder).module(order).module(main).problems())
+                .anyMatch(each -> each.contains("logs calls")
+                        && each.contains("has the unwoven class org.parts.Order")
+                        && each.contains("set state = true"));
+
+        Project advised = new Project(BUILD, folder).module(true, order).module(main);
+        assertThat(advised.problems()).isEmpty();
+        assertThat(advised.run("com.acme.Main")).containsExactly("1");
+        assertThat(advised.run("com.acme.Main")).containsExactly("2");
+    }
+
     // ---- the order of loading
 
     @Test

@@ -11,7 +11,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /** Detects the policies that cannot be woven into a class that is already loaded. */
 public final class LoadedRefusals {
-    private static final String REMEDY = "; start the program with -javaagent, or weave it at build time";
+    private static final String REMEDY =
+            "; start the program with -javaagent, before other agents, or weave it at build time";
 
     private LoadedRefusals() {}
 

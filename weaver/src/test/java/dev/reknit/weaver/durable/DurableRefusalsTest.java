@@ -111,7 +111,7 @@ class DurableRefusalsTest {
         assertThat(errors(weaving))
                 .containsExactly(
                         "@Checkpointed: not possible in a loaded class: its objects would need members that it does not"
-                                + " have; start the program with -javaagent, or weave it at build time");
+                                + " have; start the program with -javaagent, before other agents, or weave it at build time");
         assertThat(weaving.report().guards()).extracting(Guarded::member).containsExactly("own()");
     }
 

@@ -128,7 +128,13 @@ class JournalModeTest {
                         .plan(ClassModelReader.whole(child), child, index)
                         .journal()
                         .reason())
-                .contains("Modes$Tokens", "earlier version");
+                .contains("Modes$Tokens", "earlier version; compile and weave it again");
+        ClassIndex again = new ClassIndex(name -> name.equals(parent) ? woven : plain.read(name));
+        assertThat(Weaver.standard()
+                        .plan(ClassModelReader.whole(child), child, again)
+                        .journal()
+                        .reason())
+                .isNull();
     }
 
     @Test

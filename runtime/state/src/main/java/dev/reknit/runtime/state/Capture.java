@@ -22,6 +22,7 @@ final class Capture implements Codec.References {
     private final List<Saved<?, ?>> saved = new ArrayList<>(2);
     private final List<Unsaved> unsaved = new ArrayList<>(0);
     private final boolean refuses;
+    private @Nullable Object reachedFrom;
 
     private final List<Object> added = new ArrayList<>(2);
 
@@ -58,6 +59,12 @@ final class Capture implements Codec.References {
     void root(Object self) {
         durable = InstanceLock.isDurable(self);
         take(self, self.getClass(), layouts.inside(self.getClass()));
+    }
+
+    /** Adds a root that a call has reached from its receiver, so that a rejection can name the field. */
+    void reached(Object object, @Nullable Object receiver) {
+        reachedFrom = receiver;
+        root(object);
     }
 
     /** Adds another root. */
@@ -189,8 +196,9 @@ final class Capture implements Codec.References {
 
     private void leaveOut(Unsaved part) {
         if (refuses) {
+            ObjectPath path = reachedFrom == null ? null : PathSearch.find(reachedFrom, part.object());
             throw new StateCaptureException(
-                    part.place() + " cannot be captured: " + part.reason()
+                    (path == null ? part.place() : path) + " cannot be captured: " + part.reason()
                             + ". Annotate the field with @Ephemeral if it is not part of the state",
                     part.cause());
         }

@@ -112,7 +112,7 @@ abstract class CopyingScope extends Scope {
             log.interim().metAgain(object);
         } else if (opening ? !Libraries.isCopiedOnUse(object, listener()) : !(object instanceof Iterator)) {
             Capture capture = capture(Objects.requireNonNull(plan));
-            capture.root(object);
+            capture.reached(object, receiver());
             finish(capture);
         }
     }

@@ -21,9 +21,6 @@ final class LargeCopies {
 
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
-    /** The number of objects that the search for the field of a collection visits. */
-    private static final int MAX_SEARCHED = 100_000;
-
     /** A collection that was copied, with its path from the object at which the copy began. */
     record Copy(Object collection, ObjectPath place, int elements) {}
 
@@ -44,7 +41,7 @@ final class LargeCopies {
         if (environment.wants(Event.StateCopied.class)
                 && REPORTED.size() < MAX_REPORTS
                 && REPORTED.add(site + " " + copy.place())) {
-            ObjectPath path = receiver == null ? null : PathSearch.find(receiver, copy.collection(), MAX_SEARCHED);
+            ObjectPath path = receiver == null ? null : PathSearch.find(receiver, copy.collection());
             environment.publish(
                     new Event.StateCopied(site, String.valueOf(path == null ? copy.place() : path), copy.elements()));
         }

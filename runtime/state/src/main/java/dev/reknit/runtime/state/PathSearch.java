@@ -9,23 +9,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the shortest path from an object to one of its parts, for a message. Not thread-safe. */
 final class PathSearch implements Codec.References {
+    private static final int MAX_SEARCHED = 100_000;
+
     private final Deque<Reached> ahead = new ArrayDeque<>();
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Object target;
-    private final int limit;
     private @Nullable ObjectPath current;
     private @Nullable ObjectPath found;
 
     private record Reached(Object object, ObjectPath path) {}
 
-    private PathSearch(Object target, int limit) {
+    private PathSearch(Object target) {
         this.target = target;
-        this.limit = limit;
     }
 
-    /** Returns the path; null if the target is not among the nearest {@code limit} objects. */
-    static @Nullable ObjectPath find(Object root, Object target, int limit) {
-        PathSearch search = new PathSearch(target, limit);
+    /** Returns the path; null if the target is not among the nearest {@link #MAX_SEARCHED} objects. */
+    static @Nullable ObjectPath find(Object root, Object target) {
+        PathSearch search = new PathSearch(target);
         UndoLog paused = UndoLog.pause();
         try {
             search.reach(root, root.getClass());
@@ -60,7 +60,7 @@ final class PathSearch implements Codec.References {
         if (object == target && found == null) {
             found = new ObjectPath(current, step);
         } else if (object != null
-                && seen.size() < limit
+                && seen.size() < MAX_SEARCHED
                 && !PartLayout.of(object).codecs().isEmpty()
                 && seen.add(object)) {
             ahead.add(new Reached(object, new ObjectPath(current, step)));

@@ -20,7 +20,7 @@ class RefusalsTest {
     private static Stream<String> refusals(String reason, String... members) {
         return Stream.of(members)
                 .map(each -> "not woven  dev.reknit.scenarios." + each + ": not possible in a loaded class: " + reason
-                        + "; start the program with -javaagent, or weave it at build time");
+                        + "; start the program with -javaagent, before other agents, or weave it at build time");
     }
 
     @Test

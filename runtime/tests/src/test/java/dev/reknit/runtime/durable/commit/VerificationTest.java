@@ -140,6 +140,25 @@ class VerificationTest {
         }
     }
 
+    @Checkpointed
+    static final class Tally {
+        @Ephemeral
+        private final AtomicInteger ephemeral = new AtomicInteger();
+
+        private final Stats stats = new Stats();
+        private int calls;
+
+        @Journaled
+        void count() {
+            calls++;
+        }
+
+        @Journaled
+        void visit() {
+            stats.visits.incrementAndGet();
+        }
+    }
+
     @Atomic
     static void sellBoth(Shop one, Shop other, String item) {
         one.sell("tea");
@@ -204,6 +223,29 @@ class VerificationTest {
             assertThat(world.value(StoreCode.VERIFICATION_FAILED, "path")).isEqualTo("Shop.stats.visits");
         });
         run(Level.OFF, world -> assertThat(new Shop("a")).hasToString("a 2 0"));
+    }
+
+    @Test
+    void changeThatACommitLacks_passesInWovenCodeOrInAnEphemeralField() {
+        run(Level.STRICT, world -> {
+            Tally tally = new Tally();
+            tally.visit();
+            CompletableFuture.runAsync(tally.ephemeral::incrementAndGet).join();
+            tally.count();
+        });
+        run(Level.STRICT, world -> {
+            Tally tally = new Tally();
+            tally.count();
+            unseenChange.run();
+            assertThatThrownBy(tally::count)
+                    .hasMessageContainingAll(
+                            "but recovery would find",
+                            "only in woven code on the calling thread, or mark the field @Ephemeral");
+        });
+        run(Level.STRICT, world -> {
+            Tally tally = new Tally();
+            assertThat(List.of(tally.calls, tally.stats.visits.get())).containsExactly(2, 1);
+        });
     }
 
     @Test
