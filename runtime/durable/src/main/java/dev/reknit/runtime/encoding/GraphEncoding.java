@@ -11,6 +11,7 @@ import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.write.EditWriter;
 import dev.reknit.runtime.encoding.write.WrittenKeys;
 import dev.reknit.runtime.state.InstanceLock;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -49,6 +50,9 @@ public final class GraphEncoding {
 
     /** The object whose encoding has failed. */
     private @Nullable Object refused;
+
+    /** The start of the path in an error message. Weak, since the encoding of a durable object is reused. */
+    private @Nullable WeakReference<Object> firstRoot;
 
     /** Spare instances from earlier uses of this encoding, reused in the order of {@link #keys}. */
     private final List<WrittenKeys> spareKeys = new ArrayList<>(0);
@@ -153,6 +157,9 @@ public final class GraphEncoding {
      *     records passed to the sink must be discarded
      */
     public long root(Object root) {
+        if (firstRoot == null) {
+            firstRoot = new WeakReference<>(root);
+        }
         long known = table.find(root);
         if (known != 0) {
             return known;
@@ -201,7 +208,7 @@ public final class GraphEncoding {
                     ? edits != null && table.outdate(collection) && edits.writeElements(collection, known, keys)
                     : writeKeys(collection, known, keys);
         } catch (Refusal e) {
-            throw refused(collection, e);
+            throw refused(collection, collection, e);
         }
         drain(collection, false);
         if (done) {
@@ -254,10 +261,11 @@ public final class GraphEncoding {
 
     private void drain(Object from, boolean isSaved) {
         ObjectQueue queue = to.queue();
+        Object object = from;
         try {
             while (!queue.isEmpty()) {
                 long number = queue.number();
-                Object object = queue.take();
+                object = queue.take();
                 Serializer serializer = to.formOf(object.getClass()).of(object);
                 if (edits == null || !EditWriter.supports(serializer)) {
                     output.begin(number, to.classOf(serializer));
@@ -269,12 +277,21 @@ public final class GraphEncoding {
                 table.shareUnmarkedIn(object);
             }
         } catch (Refusal e) {
-            throw refused(from, e);
+            throw refused(from, object, e);
         }
     }
 
-    private StateCaptureException refused(Object from, Refusal refusal) {
+    private StateCaptureException refused(Object from, Object failed, Refusal refusal) {
         refused = from;
-        return new StateCaptureException(ReferencePath.pathTo(from) + " refers to " + refusal.getMessage() + '.', null);
+        Object root = firstRoot == null ? null : firstRoot.get();
+        ReferencePath path = root == null ? null : ReferencePath.find(root, failed);
+        if (path == null) {
+            path = ReferencePath.find(from, failed);
+        }
+        return new StateCaptureException(
+                path == null
+                        ? failed.getClass().getName() + " refers to " + refusal.getMessage() + '.'
+                        : path.describe(refusal),
+                null);
     }
 }

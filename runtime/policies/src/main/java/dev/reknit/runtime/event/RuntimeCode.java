@@ -75,7 +75,7 @@ public enum RuntimeCode implements Condition {
             WARN,
             "unwoven class has final or transient fields that were not saved, and stay unset",
             "class fields",
-            "set state for its module in the plugin or the agent, or set the fields in an @AfterRecovery method"),
+            "set state for its module in the plugin or the agent, or make the fields not final and set them in an @AfterRecovery method"),
     APPLICATION_NOTICE("extension", WARN, "notice published by the application", "", ""),
     LISTENER_FAILED("runtime", WARN, "event listener failed", "listener failure", ""),
     SERVICE_PROVIDER_SKIPPED("runtime", WARN, "service provider could not be loaded", "service failure", ""),

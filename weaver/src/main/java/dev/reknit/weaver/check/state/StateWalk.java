@@ -246,9 +246,7 @@ public final class StateWalk {
 
     /** A codec saves a value, but does not roll it back, so it is no remedy for a class that cannot be captured. */
     private static String remedyForUnsupported(String name) {
-        return JdkTypes.isUncapturable(name)
-                ? "keep its data in supported types; if it holds no data"
-                : Remedies.UNSUPPORTED;
+        return JdkTypes.isUncapturable(name) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
     }
 
     private boolean hasCodec(String name) {

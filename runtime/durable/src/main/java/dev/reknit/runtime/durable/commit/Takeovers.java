@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.Keeper;
@@ -17,12 +18,18 @@ import java.util.function.BiConsumer;
 public final class Takeovers {
     private Takeovers() {}
 
-    /** Passes each part that was taken over to a consumer, with each other state that may contain it. */
+    /**
+     * Passes each part that was taken over to a consumer, with each other state that may contain it. Omits immutable
+     * parts, whose copies cannot come to differ.
+     */
     static void forEach(CommitView state, BiConsumer<Object, CommitView> to) {
         assert state.object().isLocked();
         List<Marked> taken = state.table().takeForeign();
         for (int i = 0; i < taken.size(); i++) {
             Marked part = taken.get(i);
+            if (FixedObjects.isFixed(part)) {
+                continue;
+            }
             List<Keeper> keepers = new ArrayList<>(Keeper.sharing(part));
             Keeper owner = Keeper.of(part);
             if (owner != null) {

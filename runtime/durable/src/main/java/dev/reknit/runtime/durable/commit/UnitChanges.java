@@ -324,8 +324,8 @@ public final class UnitChanges implements ChangedObjects {
     static RefusedCallException shared(AtomicUnit unit, Object part, ObjectContext one, ObjectContext other) {
         return new RefusedCallException(unit + " was rolled back: " + name(part) + " belongs to both " + one + " and "
                 + other + ", and each would have its own copy after a restart. Keep it in one of them, and its key"
-                + " in the other; or make it durable itself, with @Checkpointed and a @Key; or make its"
-                + " fields final");
+                + " in the other; or make it durable itself, with @Checkpointed and a @Key; or make it"
+                + " immutable, with final fields");
     }
 
     private static String name(Object part) {

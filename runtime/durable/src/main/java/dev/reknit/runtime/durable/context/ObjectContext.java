@@ -33,7 +33,7 @@ public final class ObjectContext {
             "its saved state was not recovered yet. Call Checkpoints.recover with it first";
     private static final String FAILED =
             "recovery failed, so writes are disabled to protect the stored state. Fix the cause of the"
-                    + " earlier StateRecoveryException, then construct the object again";
+                    + " earlier StateRecoveryException, then call Checkpoints.release with the object, and construct it again";
 
     private final DurableClass type;
     private final Identity identity;

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,16 +265,32 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public boolean isInFinalCycle(int slot) {
+        return isInCycle(slot, false) && isInCycle(slot, true);
+    }
+
+    /** Searches the references that instantiation needs; {@code asDeclared} omits fields that are no longer final. */
+    private boolean isInCycle(int slot, boolean asDeclared) {
         BitSet seen = new BitSet();
         Deque<Integer> ahead = new ArrayDeque<>(List.of(slot));
         for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
-            stored.scan().made(stored.typeOf(next), stored.input(next), number -> {
+            LongConsumer follow = number -> {
                 int to = stored.slot(number);
                 if (slots.objects[to] == null && !seen.get(to)) {
                     seen.set(to);
                     ahead.add(to);
                 }
-            });
+            };
+            StoredClass type = stored.typeOf(next);
+            if (asDeclared && ResolvedClass.of(type).serializer(types) instanceof SaveableSerializer woven) {
+                FinalFields.forEach(
+                        woven,
+                        type,
+                        stored.input(next),
+                        this,
+                        (field, saved, in) -> stored.scan().skip(saved.letter(), in, follow));
+            } else {
+                stored.scan().made(type, stored.input(next), follow);
+            }
         }
         return seen.get(slot);
     }
@@ -373,8 +390,7 @@ public final class ObjectLoader implements ReadContext {
         if (underWay.get(slot)) {
             throw new StateReadException("The saved state has an object of the class " + type.descriptor.name()
                     + " in a reference cycle that cannot be rebuilt: it consists of final fields, components of"
-                    + " records, or elements of Set.of and keys of Map.of. Make one of the fields not final, or"
-                    + " use a HashSet or HashMap.");
+                    + " records, or elements of Set.of and keys of Map.of. Make one of the fields not final.");
         }
         underWay.set(slot);
         if (lenient) {

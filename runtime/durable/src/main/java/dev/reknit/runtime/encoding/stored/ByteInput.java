@@ -34,7 +34,7 @@ public class ByteInput {
 
     public StateReadException damaged(String found) {
         return new StateReadException("The saved state is damaged at byte " + at + " of a record: " + found
-                + ". Restore an older checkpoint, or run \"reknit verify\" on the store's folder.");
+                + ". Restore an earlier state from a backup, with \"reknit restore\".");
     }
 
     /** Skips bytes, and returns the offset at which they began. */

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * versions, and rebuild their hash tables from it. The contents of the record are the output of a {@link FormWriter}.
  */
 public final class FormSerializer extends Serializer {
+    private static final String FORMER_VERSION = "Use the version of the library that wrote it.";
+
     private final Form form;
 
     FormSerializer(Class<?> type, Form form) {
@@ -84,11 +86,12 @@ public final class FormSerializer extends Serializer {
         if (from.atEnd() || from.mustWaitForAll()) {
             return index;
         }
+        boolean isAlwaysFilled = form == Form.IN_PLACE && from.refersToObjects();
         Object read = read(ImmutableCollectionSerializers.takeAll(from), made, from);
         if (read.getClass() != made.getClass()) {
             throw new StateReadException("The saved " + type().getName() + " is read as a "
-                    + read.getClass().getName()
-                    + ", so it cannot be filled in place. Make the field that holds it not final.");
+                    + read.getClass().getName() + ", so it cannot be filled in place. "
+                    + (isAlwaysFilled ? FORMER_VERSION : "Make the field that holds it not final."));
         }
         if (read != made) {
             Instances.copy(read, made);
@@ -109,9 +112,7 @@ public final class FormSerializer extends Serializer {
             return read;
         } catch (IOException | ClassNotFoundException failure) {
             throw new StateReadException(
-                    "The saved " + type().getName() + " cannot be read: " + failure
-                            + ". Use the version of the library that wrote it.",
-                    failure);
+                    "The saved " + type().getName() + " cannot be read: " + failure + ". " + FORMER_VERSION, failure);
         }
     }
 

@@ -1,21 +1,28 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.Shape;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the path to a value that cannot be saved, by encoding the graph again and recording each reference. */
 public final class ReferencePath {
     private final List<Step> steps = new ArrayList<>();
+    private final Deque<String> names = new ArrayDeque<>();
     private int current = -1;
+
+    /** Names the last field of the path and its record; null unless that field is a record component. */
+    private @Nullable String component;
 
     /**
      * The reference through which an object was first reached.
@@ -30,39 +37,68 @@ public final class ReferencePath {
         steps.add(new Step(object, current, reference));
     }
 
-    /** Returns the field path from an object to the first value that cannot be saved. */
-    public static String pathTo(Object from) {
+    /**
+     * Returns the path to a value that cannot be saved, or null if {@code from} does not lead to it.
+     *
+     * @param failed the object whose encoding has failed: the value itself, or its holder
+     */
+    public static @Nullable ReferencePath find(Object from, Object failed) {
         ReferencePath trace = new ReferencePath();
         StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
         to.trace(trace);
-        try {
-            to.putObject(from);
-            ObjectQueue queue = to.queue();
-            while (!queue.isEmpty()) {
-                Object object = queue.take();
-                trace.current++;
-                to.cutTo(0);
-                to.references(0);
-                Serializers.of(object).write(object, to);
+        to.putObject(from);
+        ObjectQueue queue = to.queue();
+        while (!queue.isEmpty()) {
+            Object object = queue.take();
+            trace.current++;
+            boolean isWritten = write(object, to);
+            if (object == failed) {
+                Step own = trace.steps.get(trace.current);
+                boolean isItself = isWritten || to.references() == 0;
+                return isItself ? trace.endAt(own.from, own.reference) : trace.endAt(trace.current, to.references());
             }
-        } catch (Refusal refused) {
-            return trace.path(to.references());
         }
-        return from.getClass().getName();
+        return null;
     }
 
-    private String path(int reference) {
-        List<String> names = new ArrayList<>();
+    private static boolean write(Object object, StateWriter to) {
+        to.cutTo(0);
+        to.references(0);
+        to.given(false);
+        try {
+            Serializers.of(object).write(object, to);
+            return true;
+        } catch (Refusal refused) {
+            return false;
+        }
+    }
+
+    /** Completes the path, which ends with a reference of the object with the index {@code holder}. */
+    private ReferencePath endAt(int holder, int reference) {
+        boolean hasField = false;
         int last = reference;
-        for (int at = current; at >= 0; ) {
+        for (int at = holder; at >= 0; ) {
             Step step = steps.get(at);
-            names.add(name(step.object, last));
+            String name = name(step.object, last);
+            names.addFirst(name);
+            if (!hasField && step.object instanceof Record) {
+                component = name.substring(1) + " from the record "
+                        + step.object.getClass().getSimpleName();
+            }
+            hasField |= step.object instanceof Record || step.object instanceof Saveable;
             last = step.reference;
             at = step.from;
         }
-        names.add(steps.get(0).object.getClass().getSimpleName());
-        Collections.reverse(names);
-        return String.join("", names);
+        names.addFirst(steps.get(0).object.getClass().getSimpleName());
+        return this;
+    }
+
+    /** Returns the message for the value at the end of this path. */
+    public String describe(Refusal refusal) {
+        String message = String.join("", names) + " refers to " + refusal.getMessage() + '.';
+        return component != null && message.contains("@Ephemeral")
+                ? message + " A record has no @Ephemeral components: remove " + component + " instead."
+                : message;
     }
 
     private static String name(Object object, int reference) {

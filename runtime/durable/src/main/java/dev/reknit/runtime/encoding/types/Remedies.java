@@ -6,6 +6,9 @@ public final class Remedies {
     public static final String UNSUPPORTED =
             "keep its data in supported types, or provide a StateCodec for it; if it holds no data";
 
+    /** As {@link #UNSUPPORTED}, for a type that a codec does not help, since a call cannot roll it back. */
+    public static final String UNCAPTURABLE = "keep its data in supported types; if it holds no data";
+
     private Remedies() {}
 
     /** Returns the advice for a subclass of the JDK class with a binary name. */

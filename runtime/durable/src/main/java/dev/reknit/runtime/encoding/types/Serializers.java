@@ -98,7 +98,8 @@ public final class Serializers {
             return known;
         }
         if (StateTypes.isPlatform(type)) {
-            return "which is neither woven nor has a codec: " + Remedies.UNSUPPORTED + ", mark the field @Ephemeral";
+            String remedy = CapturableTypes.isRefused(type) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
+            return "which is neither woven nor has a codec: " + remedy + ", mark the field @Ephemeral";
         }
         String inherited = inheritedState(type);
         if (inherited != null) {

@@ -165,7 +165,7 @@ public final class Replay implements RecordReader {
             throw new ReplayException(
                     position,
                     "the first call after the checkpoint",
-                    "earlier calls are missing from the journal. Restore the missing segments",
+                    "earlier calls are missing from the journal. Restore the damaged or missing files from a copy",
                     null);
         }
         if (!same) {
