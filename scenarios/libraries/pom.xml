@@ -90,6 +90,13 @@
             <version>1.3.0</version>
             <scope>test</scope>
         </dependency>
+        <!-- Its components, proxies and generated subclasses are values that RemediesTest tries to save. -->
+        <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-context</artifactId>
+            <version>7.1.0</version>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

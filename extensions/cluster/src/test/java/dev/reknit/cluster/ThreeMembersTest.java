@@ -254,7 +254,10 @@ class ThreeMembersTest {
         for (Supplier<List<String>> each : List.<Supplier<List<String>>>of(here::keptList, here::notes)) {
             List<String> part = each.get();
             assertThatThrownBy(() -> part.add("y"))
-                    .hasMessageContaining("was changed outside of its @Journaled methods");
+                    .hasMessageContainingAll("was changed outside of its @Journaled methods", "or change a copy");
+            List<String> copy = new ArrayList<>(part);
+            copy.add("y");
+            assertThat(copy).hasSize(2);
             assertThat(each.get()).hasSize(1);
         }
         assertThat(here.note("z")).containsExactly("x", "z");

@@ -2,13 +2,19 @@ package dev.reknit.libraries;
 
 import static dev.reknit.libraries.CodingMistakes.OF_BUILD;
 import static dev.reknit.libraries.CodingMistakes.OF_CALLS;
+import static dev.reknit.libraries.RestartMistakes.OF_RESTARTS;
 import static dev.reknit.libraries.UpgradeMistakes.OF_RECOVERY;
+import static dev.reknit.libraries.UsageMistakes.OF_USAGE;
+import static dev.reknit.libraries.ValueMistakes.OF_VALUES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.libraries.Program.Way;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
@@ -18,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Provokes the errors and warnings about annotations, calls and recovery, and follows each of their remedies.
@@ -25,6 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("integration")
 class RemediesTest {
+    private static final String MAIN = "com.acme.Main";
+    private static final String STEP = "step";
+    private static final String FAILED = " failed: ";
     private static final String UNWRITABLE = """
             package org.parts;
             public class Unwritable implements java.io.Serializable {
@@ -44,34 +54,51 @@ class RemediesTest {
         softly.assertAll();
     }
 
+    /** The agent weaves each class of each run again, which takes too long for every build. */
+    static Stream<Way> ways() {
+        return Boolean.getBoolean("reknit.slow") ? Stream.of(Way.values()) : Stream.of(Way.BUILD);
+    }
+
     @Test
     void build_reportsEachMistakeWithItsAdvice() throws Exception {
-        List<String> problems = project(OF_BUILD, Mistake::wrong, "").problems();
+        List<String> problems = project(Way.BUILD, OF_BUILD, Mistake::wrong).problems();
 
         OF_BUILD.forEach(each -> expectAdvice(each, problems.stream()));
     }
 
-    @Test
-    void call_reportsEachMistakeWithItsAdvice() throws Exception {
-        expectAdviceOfRun(OF_CALLS, "it.step();");
+    @ParameterizedTest
+    @MethodSource("ways")
+    void call_reportsEachMistakeWithItsAdvice(Way way) throws Exception {
+        expectAdviceOfRun(way, OF_CALLS, STEP);
     }
 
-    @Test
-    void followingTheAdvice_keepsTheDataWithoutAWarning() throws Exception {
-        List<Mistake> all = Stream.concat(OF_BUILD.stream(), OF_CALLS.stream()).toList();
-        Project project = project(all, Mistake::right, "it.step();");
-        project.runDespiteErrors("com.acme.Main");
-        expectNoWarning(project);
-
-        expectData(all, project);
+    @ParameterizedTest
+    @MethodSource("ways")
+    void followingTheAdvice_keepsTheDataWithoutAWarning(Way way) throws Exception {
+        expectDataOfTwoSteps(
+                way, Stream.concat(OF_BUILD.stream(), OF_CALLS.stream()).toList());
     }
 
-    @Test
-    void recovery_reportsEachMistake_andItsAdviceRestoresTheData() throws Exception {
-        project(OF_RECOVERY, Mistake::saved, "it.step();").unverified().run("com.acme.Main");
-        expectAdviceOfRun(OF_RECOVERY, "");
+    @ParameterizedTest
+    @MethodSource("ways")
+    void valuesAndUsage_areReported_andTheAdviceContinuesTheStore(Way way) throws Exception {
+        List<Mistake> all = Stream.concat(OF_VALUES.stream(), OF_USAGE.stream()).toList();
+        expectAdviceOfRun(way, all, STEP);
 
-        expectData(OF_RECOVERY, project(OF_RECOVERY, Mistake::right, "it.step();"));
+        expectDataOfTwoSteps(way, all);
+    }
+
+    @ParameterizedTest
+    @MethodSource("ways")
+    void recovery_reportsEachMistake_andItsAdviceRestoresTheData(Way way) throws Exception {
+        List<Mistake> all =
+                Stream.concat(OF_RESTARTS.stream(), OF_RECOVERY.stream()).toList();
+        project(way, all, Mistake::saved).unverified().run(MAIN, STEP);
+        expectAdviceOfRun(way, all);
+
+        Project advised = project(way, all, Mistake::right);
+        expectData(all, advised, STEP);
+        expectData(all, advised);
     }
 
     @ParameterizedTest
@@ -98,7 +125,7 @@ class RemediesTest {
     }
 
     private Project shop(String library, String source, String call) throws IOException {
-        return new Project(Program.Way.BUILD, folder).module(source).module("""
+        return new Project(Way.BUILD, folder).module(source).module("""
                 package com.acme;
                 import %s.Rate;
                 @Checkpointed public class Shop {
@@ -114,48 +141,84 @@ class RemediesTest {
                 }""".formatted(library, call));
     }
 
-    private void expectAdviceOfRun(List<Mistake> mistakes, String call) throws Exception {
-        Project project = project(mistakes, Mistake::wrong, call).unverified();
-        List<String> output = project.runDespiteErrors("com.acme.Main");
+    private void expectAdviceOfRun(Way way, List<Mistake> mistakes, String... arguments) throws Exception {
+        Project project = project(way, mistakes, Mistake::wrong).unverified();
+        List<String> output = project.runDespiteErrors(MAIN, arguments);
 
         mistakes.forEach(each ->
                 expectAdvice(each, Stream.concat(output.stream(), project.log().lines())));
     }
 
     private void expectAdvice(Mistake mistake, Stream<String> lines) {
-        List<String> own = lines.filter(each -> each.matches(".*\\b" + mistake.name() + "\\b.*"))
-                .toList();
-        softly.assertThat(own)
+        softly.assertThat(linesOf(mistake, lines))
                 .as(mistake.name())
                 .anyMatch(line -> Stream.of(mistake.words()).allMatch(line::contains), mistake.advice());
     }
 
-    private void expectData(List<Mistake> mistakes, Project project) throws Exception {
-        softly.assertThat(project.problems()).isEmpty();
-        assertThat(project.runDespiteErrors("com.acme.Main"))
+    private static List<String> linesOf(Mistake mistake, Stream<String> lines) {
+        return lines.filter(Pattern.compile("\\b" + mistake.name() + "\\b").asPredicate())
+                .toList();
+    }
+
+    private void expectDataOfTwoSteps(Way way, List<Mistake> mistakes) throws Exception {
+        Project project = project(way, mistakes, Mistake::right);
+        softly.assertThat(project.runDespiteErrors(MAIN, STEP))
+                .filteredOn(each -> each.contains(FAILED))
+                .isEmpty();
+        expectNoWarning(mistakes, project);
+
+        expectData(mistakes, project, STEP);
+    }
+
+    private void expectData(List<Mistake> mistakes, Project project, String... arguments) throws Exception {
+        assertThat(project.runDespiteErrors(MAIN, arguments))
                 .zipSatisfy(
                         mistakes, (line, each) -> softly.assertThat(line).isEqualTo(each.name() + " " + each.shown()));
-        expectNoWarning(project);
+        expectNoWarning(mistakes, project);
     }
 
-    private void expectNoWarning(Project project) {
-        softly.assertThat(project.log().lines().filter(each -> each.matches(".*(WARN|ERROR|SEVERE).*")))
-                .isEmpty();
+    private void expectNoWarning(List<Mistake> mistakes, Project project) {
+        List<String> warnings = new ArrayList<>(project.problems());
+        project.log()
+                .lines()
+                .filter(each -> each.matches(".*(WARN|ERROR|SEVERE).*"))
+                .forEach(warnings::add);
+        for (Mistake each : mistakes) {
+            Edits.declared("accepted", each.right())
+                    .forEach(text ->
+                            warnings.removeAll(linesOf(each, warnings.stream().filter(line -> line.contains(text)))));
+        }
+        softly.assertThat(warnings).isEmpty();
     }
 
-    /** Builds a program that makes a call on each object, prints its data or its failure, and halts. */
-    private Project project(List<Mistake> mistakes, Function<Mistake, String> source, String call) throws IOException {
-        String step = "try { var it = new Self(); " + call + " System.out.println(\"Self \" + it.show()); }"
-                + " catch (Exception | AssertionError e) { System.out.println((\"Self \" + e).replace('\\n', ' ')); }\n";
+    /**
+     * Builds a program that constructs each object, takes a step if it has an argument, prints the object's data or its
+     * failure, and halts.
+     */
+    private Project project(Way way, List<Mistake> mistakes, Function<Mistake, String> source) throws IOException {
+        String step = "try { var it = new Self(); if (arguments.length > 0) { it.step(); }"
+                + " System.out.println(\"Self \" + it.show()); } catch (Exception | AssertionError e) {"
+                + " System.out.println((\"Self" + FAILED + "\" + e).replace('\\n', ' ')); }\n";
         // The mistakes of a build are never run, and need not have the methods.
         String steps = mistakes == OF_BUILD
                 ? ""
                 : mistakes.stream().map(each -> each.named(step)).collect(Collectors.joining());
-        String classes =
-                mistakes.stream().map(each -> each.named(source.apply(each))).collect(Collectors.joining("\n"));
-        return new Project(Program.Way.BUILD, folder)
-                .module(UNWRITABLE)
-                .module("package com.acme; import dev.reknit.runtime.durable.Checkpoints;"
+        Project project = new Project(way, folder);
+        List<String> library = new ArrayList<>(List.of(UNWRITABLE));
+        StringBuilder classes = new StringBuilder();
+        for (Mistake each : mistakes) {
+            String text = each.named(source.apply(each));
+            classes.append(text).append('\n');
+            Edits.declared("option", text).forEach(project::options);
+            Edits.declared("library", text).forEach(members -> {
+                library.add("package org.parts; public class " + each.name() + " { " + members + " }");
+                if (members.contains("class Codec ")) {
+                    project.codec("org.parts." + each.name() + "$Codec");
+                }
+            });
+        }
+        return project.module(library.toArray(String[]::new))
+                .module("package com.acme; import dev.reknit.runtime.durable.*;"
                         + " public class Main { public static void main(String[] arguments) { " + steps
                         + " Runtime.getRuntime().halt(0); } } " + classes);
     }
