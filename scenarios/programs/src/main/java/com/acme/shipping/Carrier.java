@@ -10,6 +10,9 @@ import java.util.Map;
 
 /** Moves parcels between depots, by transactions and by separate calls. */
 public final class Carrier implements Shipping {
+    /** One of this many detours has a garbage collection. */
+    private static final int COLLECTING = 4;
+
     private final Map<String, Depot> inMemory = new HashMap<>();
     private boolean usesStore;
 
@@ -38,6 +41,10 @@ public final class Carrier implements Shipping {
             case DETOUR, DETOUR_AND_CHANGE -> {
                 Parcel moved = from.out(parcel);
                 save(from, true);
+                from = null; // A release records that the parcel has left, so the depot may be collected.
+                if (usesStore && value % COLLECTING == 0) {
+                    System.gc();
+                }
                 if (call == Call.DETOUR) {
                     depot(other).in(parcel, changed(moved, value));
                 } else {
@@ -61,7 +68,7 @@ public final class Carrier implements Shipping {
             case RELEASE, CHECKPOINT -> save(from, call == Call.RELEASE);
             default -> from.change(call, parcel, value, fails);
         }
-        // Once a depot is collected, nothing can tell a parcel in transit from one whose change is lost.
+        // If a depot is collected without a release, nothing tells a parcel in transit from one whose change is lost.
         Reference.reachabilityFence(from);
     }
 

@@ -63,6 +63,14 @@ class DefectsTest {
                 .hasMessageContaining("Verification of");
     }
 
+    @Test
+    void falseWarningOfALostChange_isFound() {
+        Defect defect = new Defect("parts that have left count as lost", "ClosedParts", "mark", "endFinalState");
+        assertThatThrownBy(() -> new Mutant(defect).run(ShippingPrograms.class))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("CHANGE_AFTER_COLLECTION");
+    }
+
     @ParameterizedTest
     @FieldSource("OF_CALLS")
     void defectOfCommandLogging_isFound(Defect defect) {

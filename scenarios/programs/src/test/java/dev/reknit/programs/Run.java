@@ -3,6 +3,7 @@ package dev.reknit.programs;
 import dev.reknit.programs.Told.Outcome;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RecoveryEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -103,11 +104,9 @@ final class Run implements AutoCloseable, Player.Listener {
         return disk.isStruck() || !broken.isEmpty();
     }
 
-    /** Checks that nothing has been logged as a warning or error, unless the machine has gone down. */
+    /** Checks that nothing has been logged as a warning or error, except what a failed machine may cause. */
     void assertNoWarnings() {
-        if (!disk.isStruck()) {
-            Warnings.assertNone(events, each -> false);
-        }
+        Warnings.assertNone(events, each -> disk.isStruck() && each.eventCode() != StoreCode.CHANGE_AFTER_COLLECTION);
     }
 
     /** Ends in good order, if the machine lets it. */

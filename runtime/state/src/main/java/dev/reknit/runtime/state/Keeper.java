@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * unguarded call. Writes within a scope are in the {@link UndoLog} instead.
  *
  * <p>A mark holds, from its lowest bits, the number that the keeper assigned to the object (0 if none yet), the
- * keeper's id, and three flags: whether the object has sharers, whether the keeper is notified when the object exposes
- * an untracked object, and, in the sign bit, whether the object is <i>watched</i>. A write tests only the sign. The
- * first write to a watched object clears that flag and notifies the keeper, so later writes cost nothing.
+ * keeper's id, and four flags: whether the object was in the keeper's {@linkplain #noteInFinalState final state},
+ * whether it has sharers, whether the keeper is notified when the object exposes an untracked object, and, in the sign
+ * bit, whether the object is <i>watched</i>. A write tests only the sign. The first write to a watched object clears
+ * that flag and notifies the keeper, so later writes cost nothing.
  *
  * <p>An object has one <i>owner</i>: the keeper that numbered it last. A keeper cannot know at once whether its state
  * still refers to the object, so a former owner stays a {@linkplain Sharers sharer}. It keeps its number and is
@@ -41,8 +42,9 @@ public abstract class Keeper {
     private static final long WATCHED = Long.MIN_VALUE;
     private static final long ASKED = WATCHED >>> 1;
     private static final long SHARED = ASKED >>> 1;
-    private static final long FLAGS = WATCHED | ASKED | SHARED;
-    private static final int FLAG_BITS = 3;
+    private static final long IN_FINAL_STATE = SHARED >>> 1;
+    private static final long FLAGS = WATCHED | ASKED | SHARED | IN_FINAL_STATE;
+    private static final int FLAG_BITS = 4;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
     static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
 
@@ -104,6 +106,9 @@ public abstract class Keeper {
             next = LAST.incrementAndGet();
         } while ((next & KEEPERS) == 0 || ALL.putIfAbsent(next & KEEPERS, new Reference(this, next & KEEPERS)) != null);
         id = next & KEEPERS;
+        if (next > KEEPERS) {
+            Orphans.setSearched(id, false);
+        }
         salt = Long.reverse(next / (KEEPERS + 1)) >>> (Long.SIZE - NUMBER_BITS);
     }
 
@@ -261,7 +266,7 @@ public abstract class Keeper {
                 List<Keeper> sharers = keeps(object) ? Sharers.of(object) : List.of();
                 if (!sharers.isEmpty()) {
                     long heir = sharers.get(0).id;
-                    mark = (mark & FLAGS) | bound(object, Sharers.claim(object, heir));
+                    mark = (mark & FLAGS & ~IN_FINAL_STATE) | bound(object, Sharers.claim(object, heir));
                     isShared = Sharers.remove(object, heir);
                 }
                 object.reknit$mark(isShared ? mark : unshared(object, mark));
@@ -271,10 +276,10 @@ public abstract class Keeper {
 
     /**
      * Returns the mark for an object that has lost its last sharer. If its owner is gone, too, the object is no longer
-     * watched: it had moved on to a sharer, so a write to it is no lost change of that owner.
+     * watched, unless it was in the owner's final state: it may have moved on to the sharer.
      */
     private static long unshared(Marked object, long mark) {
-        boolean isAbandoned = (mark & SHARED) != 0 && find(keeper(bound(object, mark))) == null;
+        boolean isAbandoned = (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeper(bound(object, mark))) == null;
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
@@ -374,9 +379,21 @@ public abstract class Keeper {
         return keeper != null && keeper.numberIn(claim) != 0;
     }
 
-    /** Notes that the application has released or deleted the state, so that its parts cause no warning as orphans. */
-    public final void giveUp() {
-        Orphans.givenUp(id);
+    /**
+     * Notes that an object of this keeper is in a state that will not be saved again. The mark records this, because
+     * the object may outlive the keeper.
+     */
+    public final void noteInFinalState(Marked object) {
+        synchronized (lock(object)) {
+            if (keeps(object)) {
+                object.reknit$mark(object.reknit$mark() | IN_FINAL_STATE);
+            }
+        }
+    }
+
+    /** Declares that only the {@linkplain #noteInFinalState noted} objects are parts, so no other write can be lost. */
+    public final void endFinalState() {
+        Orphans.setSearched(id, true);
     }
 
     /** Unregisters this keeper, so that other keepers may claim its objects. */
@@ -416,11 +433,24 @@ public abstract class Keeper {
             }
         }
         if (mark < 0 && (mark & SHARED) != 0) {
-            all(object).forEach(each -> each.sharedWritten(object));
+            List<Keeper> all = all(object);
+            all.forEach(each -> each.sharedWritten(object));
+            if (all.isEmpty() && (mark & IN_FINAL_STATE) != 0) {
+                reportOrphan(object, mark);
+            }
         } else if (keeper != null) {
             keeper.told(object);
-        } else if (mark < 0 && (mark & NUMBERS) != 0 && wasIssued(bound(object, mark))) {
-            Orphans.report(object, keeper(bound(object, mark)));
+        } else if (mark < 0) {
+            reportOrphan(object, mark);
+        }
+    }
+
+    /** Reports a write to an object whose keeper is gone, unless the object is known to have left the state. */
+    private static void reportOrphan(Marked object, long mark) {
+        long claim = bound(object, mark);
+        if (wasIssued(claim)
+                && ((mark & IN_FINAL_STATE) != 0 || ((mark & NUMBERS) != 0 && !Orphans.wasSearched(keeper(claim))))) {
+            Orphans.report(object);
         }
     }
 

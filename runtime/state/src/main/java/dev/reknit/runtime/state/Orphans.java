@@ -2,43 +2,49 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
+import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Warns, once per class, about a part that is changed after its durable object was garbage collected. */
+/**
+ * Warns, once per class and environment, about a part that is changed after its durable object was garbage collected or
+ * reloaded.
+ *
+ * <p>A part keeps its mark when it leaves a state, and only a search of the whole state finds that out. A state is
+ * searched when it is released or reloaded, and a deleted one has no parts. Nothing announces that the application drops
+ * an object, so each former part of such an object may still have been in its state.
+ */
 final class Orphans {
-    /** Limits the memory used to remember past warnings. Once this many classes were reported, no further ones are. */
-    private static final int MAX_REPORTS = 100;
-
-    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
-
     /** Whether this thread is currently filling an object with new state. */
     static final ThreadLocal<Boolean> REFILLING = ThreadLocal.withInitial(() -> false);
 
-    /**
-     * The ids of recent keepers whose objects the application has released or deleted, indexed by their lowest bits. It
-     * may use the parts of those objects for other purposes.
-     */
-    private static final AtomicLongArray GIVEN_UP = new AtomicLongArray(1 << 10);
+    /** The ids of the keepers whose final state is known. Ids wrap around, so this takes at most 4 MiB. */
+    private static final BitSet SEARCHED = new BitSet(0);
+
+    /** The names of the classes that were reported in an environment. */
+    private record Reported(Set<String> classes) {}
 
     private Orphans() {}
 
-    static void givenUp(long keeper) {
-        GIVEN_UP.set(index(keeper), keeper);
+    static synchronized void setSearched(long keeper, boolean is) {
+        SEARCHED.set(Math.toIntExact(keeper), is);
     }
 
-    private static int index(long keeper) {
-        return (int) (keeper % GIVEN_UP.length());
+    static synchronized boolean wasSearched(long keeper) {
+        return SEARCHED.get(Math.toIntExact(keeper));
     }
 
-    static void report(Marked part, long keeper) {
-        if (GIVEN_UP.get(index(keeper)) == keeper) {
+    static void report(Marked part) {
+        if (REFILLING.get()) {
             return;
         }
         Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
-        if (!REFILLING.get() && REPORTED.size() < MAX_REPORTS && REPORTED.add(type.getName())) {
-            Environment.current().publish(StoreCode.CHANGE_AFTER_COLLECTION.at(type.getName()));
+        Environment environment = Environment.current();
+        if (environment
+                .part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()))
+                .classes()
+                .add(type.getName())) {
+            environment.publish(StoreCode.CHANGE_AFTER_COLLECTION.at(type.getName()));
         }
     }
 }

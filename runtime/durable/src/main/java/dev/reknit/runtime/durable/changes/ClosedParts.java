@@ -11,11 +11,21 @@ import dev.reknit.runtime.state.UndoLog;
  * The tracked parts of a closed object. A part keeps its mark when it leaves the state, so only a search shows whether a
  * later write changes the closed object. Immutable.
  */
-final class ClosedParts {
+public final class ClosedParts {
     private final Keeper keeper;
     private final NumberSet numbers = new NumberSet();
     private boolean hasUnnumbered;
     private boolean isIncomplete;
+
+    /**
+     * Records in their marks which parts are in a state that its keeper is about to stop tracking. A later write to one
+     * of them is reported as lost, and a write to a part that has left is not.
+     */
+    public static void mark(Object self, Keeper keeper) {
+        if (!new ClosedParts(self, keeper).isIncomplete) {
+            keeper.endFinalState();
+        }
+    }
 
     /** Searches the state. Needs no lock, since it uses a table of its own. */
     ClosedParts(Object self, Keeper keeper) {
@@ -26,6 +36,7 @@ final class ClosedParts {
             while (!walk.isDone()) {
                 if (walk.next() instanceof Marked part && keeper.keeps(part)) {
                     add(keeper.number(part));
+                    keeper.noteInFinalState(part);
                 }
                 boolean unused = walk.read();
             }

@@ -128,12 +128,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         reflected.close();
     }
 
-    /** Notes that the application has released or deleted the object, and may use its parts elsewhere. Any thread. */
-    public void givenUp(boolean deleted) {
-        if (deleted) {
-            isDeleted = true;
-        }
-        table.keeper().giveUp();
+    /** Notes that the stored state is deleted, so that no change to a part can be lost. Any thread. */
+    public void deleted() {
+        isDeleted = true;
+        table.keeper().endFinalState();
     }
 
     // ---- reports of write barriers, on any thread

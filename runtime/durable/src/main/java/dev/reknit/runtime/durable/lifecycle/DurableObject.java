@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.commit.CallJournal;
@@ -139,7 +140,7 @@ public final class DurableObject {
             throw unsaved;
         }
         end(why);
-        unsaved().givenUp(false);
+        ClosedParts.mark(self, unsaved().table().keeper());
         store.claims().leave(this);
         if (wasReady) {
             context.extensions().forEach(ObjectExtension::released);
@@ -150,7 +151,7 @@ public final class DurableObject {
     /** Rejects all further changes, because the stored state is about to be deleted. Waits for a running call. */
     public void delete() {
         context.fenceAndClose(context + " was deleted; construct another object to start from the initial state");
-        unsaved().givenUp(true);
+        unsaved().deleted();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.replica;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.ReadGate;
+import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.GraphDecoding;
@@ -208,6 +209,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     public void release() {
         lock.refuse(REFUSED); // Waits for readers, and detects a deadlock with a reader.
         store.leave(this);
+        ClosedParts.mark(self, parts.keeper());
         close("was released; construct another object, which gets the current state");
     }
 
@@ -455,6 +457,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     @Override
     public void removed() {
         released = identity + " was removed; construct another object";
+        parts.keeper().endFinalState();
     }
 
     @Override
@@ -479,6 +482,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             image.check(types);
             GraphDecoding decoding = new GraphDecoding(types);
             image.records().forEach(decoding::record);
+            ClosedParts.mark(self, parts.keeper());
             lock.refuse(null); // Methods with @AfterRecovery may write.
             try {
                 decoding.fill(self, image.root());

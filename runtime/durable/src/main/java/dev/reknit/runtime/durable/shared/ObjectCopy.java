@@ -4,6 +4,7 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.Outbox;
+import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
@@ -246,6 +247,7 @@ final class ObjectCopy {
             durable = successor;
             pristine = false;
             successor.listen(past);
+            ClosedParts.mark(self, former.unsaved().table().keeper());
             former.unsaved().table().keeper().retireAndRefill(() -> {
                 constructed.restore();
                 if (initial != null) {

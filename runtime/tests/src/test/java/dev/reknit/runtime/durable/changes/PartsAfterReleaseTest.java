@@ -104,8 +104,7 @@ class PartsAfterReleaseTest {
             Line second = cart.take();
             Checkpoints.release(cart);
             first.count++;
-            WeakReference<Object> keeper =
-                    new WeakReference<>(DurableObject.of(cart).unsaved().table().keeper());
+            WeakReference<Object> keeper = keeperOf(cart);
             cart = null;
             Garbage.awaitCollected(keeper);
             second.count++;
@@ -123,8 +122,7 @@ class PartsAfterReleaseTest {
             Line line = cart.add();
             orders.checkOut(cart);
             cart.put(orders.take());
-            WeakReference<Object> keeper = new WeakReference<>(
-                    DurableObject.of(orders).unsaved().table().keeper());
+            WeakReference<Object> keeper = keeperOf(orders);
             Checkpoints.checkpoint(orders);
             orders = null;
             Garbage.awaitCollected(keeper);
@@ -134,6 +132,72 @@ class PartsAfterReleaseTest {
 
             assertThat(world.events(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
         }
+    }
+
+    @Test
+    @Tag("integration")
+    void partThatHasStayed_isWarnedOf_alsoAfterItsOwnerIsCollected() {
+        // The warning appears once for a class, but in each environment.
+        for (int run = 1; run <= 2; run++) {
+            try (World world = new World(new SimulatedDisk())) {
+                Cart cart = new Cart();
+                Line line = cart.add();
+                Checkpoints.release(cart);
+                WeakReference<Object> keeper = keeperOf(cart);
+                cart = null;
+                Garbage.awaitCollected(keeper);
+                line.count += line.note.length() + 1;
+                assertThat(world.value(StoreCode.CHANGE_AFTER_COLLECTION, "where"))
+                        .endsWith("Line");
+            }
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void partThatHasMovedAndStayed_isWarnedOf_afterBothOwnersAreCollected() {
+        try (World world = new World(disk)) {
+            Cart cart = new Cart();
+            Orders orders = new Orders();
+            Line line = cart.add();
+            orders.checkOut(cart);
+            Checkpoints.release(orders);
+            Checkpoints.release(cart);
+            List<WeakReference<Object>> keepers = List.of(keeperOf(cart), keeperOf(orders));
+            cart = null;
+            orders = null;
+            keepers.forEach(Garbage::awaitCollected);
+            line.count++;
+            assertThat(world.value(StoreCode.CHANGE_AFTER_COLLECTION, "where")).endsWith("Line");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void partsThatHaveLeftOrWereDeleted_areChangedWithoutAWarning_afterManyOtherReleases() {
+        try (World world = new World(disk)) {
+            Cart released = new Cart();
+            released.add();
+            Line left = released.take();
+            Checkpoints.release(released);
+            Cart deleted = new Cart();
+            Line stayed = deleted.add();
+            Checkpoints.delete(Cart.class);
+            List<WeakReference<Object>> keepers = List.of(keeperOf(released), keeperOf(deleted));
+            released = null;
+            deleted = null;
+            for (int i = 0; i < 1_100; i++) {
+                Checkpoints.release(new Orders());
+            }
+            keepers.forEach(Garbage::awaitCollected);
+            left.count++;
+            stayed.count++;
+            assertThat(world.events(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
+        }
+    }
+
+    private static WeakReference<Object> keeperOf(Object durable) {
+        return new WeakReference<>(DurableObject.of(durable).unsaved().table().keeper());
     }
 
     @Test
