@@ -128,9 +128,13 @@ public @interface Checkpointed {
      * }
      * }</pre>
      *
+     * <p>A collection or another mutable object is filled with its saved contents, and the attribute applies to its
+     * final fields, too. If its class, length, capacity or order differs from the saved one's, it is replaced. Lock
+     * objects and injected beans are not state, and lambdas and custom clocks are saved by name, so they stay as
+     * constructed.
+     *
      * <p>By default, a final field keeps the value that the constructor has assigned, unless that value comes from a
-     * clock or a random source. Either way, a collection or another mutable object in a final field is filled with its
-     * saved contents. The attribute also applies to the final fields of such an object.
+     * clock or a random source. A mutable object in it is still filled.
      */
     boolean recoverFinals() default false;
 

@@ -8,6 +8,7 @@ import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -70,6 +71,7 @@ class Invoice {
     private final Comparator<String> order = Comparator.comparing(String::length);
     private final Set<String> sorted = new TreeSet<>(order);
     private final Clock clock = Clock.fixed(Instant.ofEpochSecond(Steps.release), ZoneOffset.UTC);
+    private final Clock ticking = Clock.offset(clock, Duration.ofSeconds(10));
     private final Object lock = new Object();
 
     @Ephemeral
@@ -108,7 +110,7 @@ class Invoice {
         for (int i = 0; i < now.size(); i++) {
             isBound &= now.get(i) == bound.get(i);
         }
-        return fee + " " + clock.instant().getEpochSecond() + " " + price.service + " " + isBound;
+        return fee + " " + ticking.instant().getEpochSecond() + " " + price.service + " " + isBound;
     }
 
     @Override
@@ -116,6 +118,7 @@ class Invoice {
         return Arrays.asList(
                         number,
                         code,
+                        clock.instant().getEpochSecond(),
                         customer == Checkpoints.get(Customer.class, "ann"),
                         address.street,
                         price.cents,

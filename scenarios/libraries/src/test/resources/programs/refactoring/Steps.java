@@ -12,6 +12,7 @@ public class Steps {
     public static void main(String[] arguments) {
         release = Integer.parseInt(arguments[0]);
         Finals.run();
+        Collected.run();
         Transients.run();
         Hierarchy.run();
         Moves.run();

@@ -294,6 +294,37 @@ class KeyedObjectsTest {
     }
 
     @Test
+    void recoveredFinals_haveTheValuesOfTheFirstCallerOnAllMembers() throws Exception {
+        setNumbers(a, 100);
+        setNumbers(b, 200);
+        setNumbers(c, 300);
+        Basket early = numbered(b);
+        assertThat(numbered(a).add(100)).isEqualTo(101 * 119);
+        assertThat(early.add(100)).isEqualTo(2 * 101 * 119);
+        Checkpoints.checkpoint(cluster.object("c")); // A stand-in executes the calls.
+        assertThat(numbered(c).add(100)).isEqualTo(3 * 101 * 119);
+        Checkpoints.release(early);
+        assertThat(List.of(numbered(a), numbered(b), numbered(c))).allSatisfy(each -> {
+            assertThat(each.text()).isEqualTo("101 [C-101]");
+            assertThat(each.total()).isEqualTo(3 * 101 * 119);
+        });
+
+        Basket held = numbered(b);
+        a.in(() -> Checkpoints.remove(a.type("Cart$Numbered"), "numbered"));
+        long number = numbered(a).add(100) / 119;
+        assertThat(number).isGreaterThan(101);
+        assertThat(List.of(held, numbered(c))).extracting(Basket::text).containsOnly(number + " [C-" + number + "]");
+    }
+
+    private static void setNumbers(TestMember member, int last) throws Exception {
+        ((AtomicInteger) member.type("Cart$Numbered").getField("NUMBERS").get(null)).set(last);
+    }
+
+    private static Basket numbered(TestMember member) throws Exception {
+        return (Basket) member.in(() -> Checkpoints.get(member.type("Cart$Numbered"), "numbered"));
+    }
+
+    @Test
     void callRightAfterARemovalElsewhere_startsAfresh() throws Exception {
         for (int i = 0; i < 6; i++) {
             TestMember caller = cluster.member(TestCluster.NAMES.get(i % 3));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
@@ -20,6 +21,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RefactoringTest {
     private static final String RECOVER_FINALS = "@Checkpointed(recoverFinals = true)";
 
+    /** From this version on, the JVM does not tell whether a holder class is initialized. */
+    private static final int JAVA_WITHOUT_HOLDERS = 22;
+
     @TempDir
     Path folder;
 
@@ -33,11 +37,15 @@ class RefactoringTest {
         run(first, 1);
         expectInvoice(1, "[n1]", "[xxxx]");
         expect("transfer", "[] [17]");
+        expect("kinds", "[[9, 1], [9, 1], 7, 7, [1, 9], [9, 1], [1, 9], [1], true]");
         expectFailure("shared", "RefusedCallException", "belongs to both");
         expectNoWarning(first);
 
-        run(Program.release(way, folder, "refactoring", 2).loggingErrors(), 2);
+        Program second = Program.release(way, folder, "refactoring", 2).loggingErrors();
+        run(second, 2);
         expectRefactored();
+        expectSavedCollections();
+        expectOverwrittenStatics(second);
         expectAdvice();
 
         Program third = Program.release(way, folder, "refactoring", 3);
@@ -62,7 +70,26 @@ class RefactoringTest {
         expect("transfer", "[] [27, 15, 17]");
     }
 
+    private void expectSavedCollections() {
+        expect("kinds", "[[9, 1, 8, 2], [9, 1, 8, 2], 5, 5, [1, 2, 8, 9], [9, 8, 2, 1], [1, 8, 2, 9], [2], true]");
+        expect("constructedKinds", "[1, 2, 8, 9]");
+        expect("retyped", "[8, 9] [9, 8]");
+        expect("locks", "true true saved 2");
+    }
+
+    private void expectOverwrittenStatics(Program program) throws IOException {
+        expect("singletons", "1 [n1, n2] 1");
+        List<String> expected = Runtime.version().feature() < JAVA_WITHOUT_HOLDERS
+                ? List.of("com.acme.Repo$Holder.repo", "com.acme.Client.NAMES")
+                : List.of("com.acme.Client.NAMES");
+        softly.assertThat(program.log().lines().filter(each -> each.contains("RECOVERY_STATIC_OVERWRITTEN")))
+                .allMatch(each -> each.contains("@Ephemeral") && each.contains("create the object in the constructor"))
+                .map(each -> each.replaceAll(".* field=(\\S+) .*", "$1"))
+                .containsExactlyInAnyOrderElementsOf(expected);
+    }
+
     private void expectAdvice() {
+        expectFailure("narrowed", "StateRecoveryException", "Narrowed.code", "Give the field its former type");
         expectFailure("number", "AssertionError", "Ticket.number", RECOVER_FINALS);
         expectFailure("fee", "AssertionError", "Tariff.fee", "@Ephemeral");
         expectFailure("list", "AssertionError", "value of Route.stops. ", RECOVER_FINALS);
@@ -77,6 +104,9 @@ class RefactoringTest {
 
     private void expectFixed() {
         expectInvoice(3, "[n1, n2, n3]", "[xx, xxx, xxxx]");
+        expect("narrowed", "A 2");
+        expect("singletons", "3 [n1, n2, n3] 1");
+        expect("constructedKinds", "[1, 2, 3, 7, 8, 9]");
         expect("number", "101 2");
         expect("fee", "3 2");
         expect("list", "[stop 1] 2");
@@ -92,11 +122,11 @@ class RefactoringTest {
     private void expectInvoice(int release, String notes, String sorted) {
         expect(
                 "invoice",
-                "[101, I-101, true, Elm, 1, Terms[number=101, changes=" + notes
+                "[101, I-101, 1, true, Elm, 1, Terms[number=101, changes=" + notes
                         + "], Optional[5], [101], [101], [101], ["
                         + release + "], null, " + notes + ", true, [], 101/" + release + "/true, {notes=" + release
                         + "}, " + sorted + "]");
-        expect("constructed", release + " " + release + " rates " + release + " true " + release);
+        expect("constructed", release + " " + (10 + release) + " rates " + release + " true " + release);
     }
 
     private void run(Program program, int release) throws Exception {

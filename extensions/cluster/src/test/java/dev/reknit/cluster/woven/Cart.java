@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** One object per user. */
@@ -112,6 +113,31 @@ public class Cart implements Basket {
         @Override
         public String text() {
             return token;
+        }
+    }
+
+    /** Takes final values from a static counter, which each member has of its own. */
+    @Replicated
+    @Checkpointed(recoverFinals = true)
+    public static class Numbered extends Cart {
+        public static final AtomicInteger NUMBERS = new AtomicInteger();
+
+        private final int number = NUMBERS.incrementAndGet();
+        private final List<String> codes = List.of("C-" + number);
+
+        public Numbered(String user) {
+            super(user);
+        }
+
+        @Override
+        @Journaled
+        public long add(long net) {
+            return super.add(net * number);
+        }
+
+        @Override
+        public String text() {
+            return number + " " + codes;
         }
     }
 

@@ -85,6 +85,14 @@ class PostgresSharedTest {
     }
 
     @Nested
+    class Finals extends SharedFinalsTest {
+        @Override
+        protected DataSource newDatabase() {
+            return newSchema();
+        }
+    }
+
+    @Nested
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     class Reads extends CommittedReadsTest {
         @Override

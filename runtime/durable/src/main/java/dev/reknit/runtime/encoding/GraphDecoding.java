@@ -76,6 +76,11 @@ public final class GraphDecoding {
         return differing.isEmpty() ? List.of() : differing.stream().distinct().toList();
     }
 
+    /** Returns the static fields, as {@code Class.field}, that hold an object which {@link #fill} has overwritten. */
+    public List<String> overwrittenStatics() {
+        return loader.overwrittenStatics();
+    }
+
     /** Returns the types of the maps and sets that lost entries because some of their keys have become equal. */
     public Set<String> collapsed() {
         return loader.collapsed;

@@ -124,6 +124,12 @@ public enum StoreCode implements Condition {
             "final fields keep constructor values instead of saved values",
             "object fields",
             "set @Checkpointed(recoverFinals = true) to recover the saved values, or mark the fields @Ephemeral"),
+    RECOVERY_STATIC_OVERWRITTEN(
+            WARN,
+            "recovery has overwritten an object that a static field holds",
+            "object field",
+            "mark the final field that refers to it @Ephemeral if it is a service, or create the object in the"
+                    + " constructor if it is state"),
     RECOVERY_CLASS_UNCLAIMED(
             WARN,
             "stored objects belong to no @Checkpointed class",
@@ -144,9 +150,9 @@ public enum StoreCode implements Condition {
             "let callers finish before the object or its store is closed"),
     CHANGE_AFTER_COLLECTION(
             WARN,
-            "change not saved, its durable owner was garbage collected",
+            "change not saved, its durable owner was garbage collected or reloaded",
             "",
-            "keep a reference to the durable object while you use objects reachable from it"),
+            "keep a reference to the durable object while you use objects reachable from it, and change them through its methods"),
     CHANGE_DETECTED_LATE(
             WARN,
             "change outside of journaled calls found only by a checkpoint",

@@ -285,6 +285,11 @@ public final class Recovery implements ReplayListener {
         reportCollapsed(decoding.collapsed());
         reportUnknown(decoding.unknownFields());
         reportFinal(decoding.differingFinalFields());
+        for (String field : decoding.overwrittenStatics()) {
+            if (object.store().isFirst(List.of(StoreCode.RECOVERY_STATIC_OVERWRITTEN, field))) {
+                object.store().report(StoreCode.RECOVERY_STATIC_OVERWRITTEN, object, field);
+            }
+        }
         position = newest.position();
         isFilled = true;
         hash = newest.isAny() ? newest.hash() : baseHash;

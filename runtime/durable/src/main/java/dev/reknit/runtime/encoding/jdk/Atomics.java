@@ -127,6 +127,11 @@ final class Atomics {
         }
 
         @Override
+        public void writeFields(Object array, int size, StateWriter to) {
+            to.putInt(length.applyAsInt(cast(array)));
+        }
+
+        @Override
         public void write(Object array, StateWriter to) {
             int count = length.applyAsInt(cast(array));
             to.putInt(count);

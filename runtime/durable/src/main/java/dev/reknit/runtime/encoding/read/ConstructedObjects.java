@@ -16,6 +16,7 @@ import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -95,6 +96,9 @@ final class ConstructedObjects {
                 type.descriptor,
                 saved instanceof SaveableSerializer ? saved : null,
                 serializer);
+        if (!FinalFields.isSameKind(graph, slot, there, serializer, true)) {
+            graph.outdated(); // Later changes must not build on the record of another kind of collection.
+        }
         graph.bindGiven(slot, there);
         serializer.clear(there);
         StateReader.Place place = graph.enter(slot, slot);
@@ -172,6 +176,11 @@ final class ConstructedObjects {
         return ofObjects.isEmpty()
                 ? differing
                 : Stream.concat(differing.stream(), ofObjects.stream()).toList();
+    }
+
+    /** Returns whether filling an object can have changed it, or an object inside it. */
+    boolean hasContents(int slot, Object there) {
+        return there.getClass().isArray() ? Array.getLength(there) > 0 : fixed.leadsToChange(slots.number(slot));
     }
 
     /** Runs the actions that had to wait until all final fields were paired with saved objects. */

@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Kind;
@@ -171,6 +172,24 @@ final class FinalFields {
         return serializer == null
                 ? now.kind() == then.kind() && now.contents() == then.contents()
                 : serializer == today;
+    }
+
+    /**
+     * Returns false for a JDK collection that differs from the saved one in more than its elements: in its class, or in
+     * its {@link ConstructionParameters}.
+     */
+    static boolean isSameKind(ObjectLoader graph, int slot, Object there, Serializer today, boolean ifUnknown) {
+        Descriptor now = today.descriptor();
+        if (now.kind() != Kind.BUILT_IN
+                || now.contents() == Contents.NONE
+                || now.version() > 0
+                || there.getClass().isArray()) {
+            return true;
+        }
+        boolean hasParameters =
+                now.finals() > 0 && !now.fields().get(now.finals() - 1).name().equals("size");
+        return now.name().equals(graph.stored().typeOf(slot).descriptor.name())
+                && (!hasParameters || ConstructionParameters.areSaved(graph, slot, there, today, ifUnknown));
     }
 
     /**

@@ -696,6 +696,19 @@ public final class ObjectLoader implements ReadContext {
         return finals.differing();
     }
 
+    /** See {@link GraphDecoding#overwrittenStatics}. */
+    public List<String> overwrittenStatics() {
+        List<String> names = new ArrayList<>(0);
+        for (int slot = given.nextSetBit(0); slot >= 0 && root != null; slot = given.nextSetBit(slot + 1)) {
+            Object part = Objects.requireNonNull(slots.objects[slot]);
+            Field field = part == root || owners.get(slot) ? null : StaticFields.holding(part, root);
+            if (field != null && finals.hasContents(slot, part)) {
+                names.add(field.getDeclaringClass().getName() + '.' + field.getName());
+            }
+        }
+        return names;
+    }
+
     /** Returns whether the objects are exactly as stored, so that the next encoding can build on the stored bytes. */
     public boolean isAsStored() {
         return !converted && collapsed.isEmpty() && owners.isEmpty();

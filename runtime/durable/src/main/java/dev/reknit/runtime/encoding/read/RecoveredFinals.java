@@ -4,6 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
 import dev.reknit.Key;
 import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -20,12 +21,13 @@ import dev.reknit.runtime.encoding.types.ConstantSerializer;
 import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -41,9 +43,9 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link Checkpointed#recoverFinals}: gives each final field of a constructed object its saved value. Not
  * thread-safe.
  *
- * <p>A mutable object that the constructor has created is filled in place where that is possible, because the
- * constructor may have bound a listener or a view to it. Every other value is replaced. Immutable objects are never
- * overwritten, since the application may share them.
+ * <p>A mutable object that the constructor has created is filled in place if that makes it equal to the saved one,
+ * because the constructor may have bound a listener or a view to it. Every other value is replaced. Immutable objects
+ * are never overwritten, since the application may share them.
  */
 final class RecoveredFinals {
     private final ObjectLoader graph;
@@ -53,6 +55,9 @@ final class RecoveredFinals {
 
     /** The slots of the objects that will be assigned to final fields. */
     private final BitSet assigned = new BitSet(0);
+
+    /** The slots of the collections that their field cannot hold, whose elements move to the constructed one. */
+    private final BitSet converted = new BitSet(0);
 
     /** The constructed objects that already represent a saved one. */
     private final Set<Object> filled = Collections.newSetFromMap(new IdentityHashMap<>(4));
@@ -71,38 +76,59 @@ final class RecoveredFinals {
     /** Assigns one field, now or once all constructed objects have been paired. The input is at the saved value. */
     void assign(Field field, Object holder, Shape.Field saved, StateReader in) {
         Object constructed = Instances.get(field, holder);
-        if (field.isAnnotationPresent(Key.class) || (constructed != null && isNotData(constructed))) {
+        int start = in.at;
+        // The key has selected the saved state, and a bean is not state.
+        if (field.isAnnotationPresent(Key.class)
+                || SaveableSerializer.isInjected(constructed)
+                || (constructed != null && saved.letter() == 'L' && isSavedAs(constructed, in))) {
             return;
         }
-        int start = in.at;
-        byte tag = saved.letter() == 'L' ? in.one() : Tag.NULL;
-        if (tag == Tag.OBJECT) {
+        in.at = start;
+        if (saved.letter() == 'L' && in.one() == Tag.OBJECT) {
             long number = in.number();
-            assigned.set(stored.slot(number));
+            int slot = stored.slot(number);
+            assigned.set(slot);
+            if (!canHold(field, slot)) {
+                converted.set(slot);
+            }
             afterFinals.add(() -> replace(field, holder, graph.object(number)));
-        } else if (tag != Tag.VALUE || constructed == null || !isNameOf(constructed, in)) {
+        } else {
             in.at = start;
             assignValue(field, holder, saved, in);
         }
     }
 
-    /** Returns whether a value is a lock, a bean, a clock, or a durable object that is still being constructed. */
-    private static boolean isNotData(Object value) {
-        return SaveableSerializer.isSupplied(value)
-                || value instanceof InstantSource
-                || (value.getClass().isAnnotationPresent(Checkpointed.class) && !SaveableSerializer.isOwner(value));
-    }
-
-    /** Returns whether an inline value only names the comparator or durable object that the constructor has set. */
-    private boolean isNameOf(Object constructed, StateReader in) {
-        StoredClass type = stored.stored(in.count());
+    /**
+     * Returns whether a saved value stands for the constructed object. That is the case for the values whose contents are
+     * not saved: a lock object, a comparator or clock that is saved by name, and another durable object.
+     */
+    private boolean isSavedAs(Object constructed, StateReader in) {
+        boolean isLock = constructed.getClass() == Object.class || constructed instanceof Monitor;
+        byte tag = in.one();
+        if (tag != Tag.OBJECT && tag != Tag.VALUE) {
+            return tag == Tag.NULL && isLock;
+        }
+        StoredClass type = tag == Tag.OBJECT ? stored.typeOf(stored.slot(in.number())) : stored.stored(in.count());
         if (type.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
             return true;
         }
-        return type.descriptor.kind() == Kind.NAMED
-                && InstanceLock.listenerOf(constructed) instanceof StateOwner owner
-                && graph.serializer(type).type().isInstance(constructed)
-                && Objects.equals(owner.key(), in.boxed('L'));
+        if (isLock) {
+            return type.descriptor.name().equals(Object.class.getName());
+        }
+        if (!constructed.getClass().isAnnotationPresent(Checkpointed.class)
+                || !graph.serializer(type).type().isInstance(constructed)) {
+            return false;
+        }
+        // A durable object has no identity until its constructor returns, and a lookup would construct it again.
+        return !(InstanceLock.listenerOf(constructed) instanceof StateOwner owner)
+                || (tag == Tag.VALUE && Objects.equals(owner.key(), in.boxed('L')));
+    }
+
+    /** Returns false if the type of a field has changed, so that it excludes the saved JDK collection or view. */
+    private boolean canHold(Field field, int slot) {
+        StoredClass type = stored.typeOf(slot);
+        return type.descriptor.kind() != Kind.BUILT_IN
+                || field.getType().isAssignableFrom(graph.serializer(type).type());
     }
 
     private void assignValue(Field field, Object holder, Shape.Field saved, StateReader in) {
@@ -110,7 +136,7 @@ final class RecoveredFinals {
         Runnable assignment = () -> {
             in.at = start;
             char letter = Conversion.letter(field.getType().descriptorString());
-            Instances.set(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
+            set(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
         };
         List<Long> references = new ArrayList<>(0);
         stored.scan().skip(saved.letter(), in, references::add);
@@ -133,7 +159,20 @@ final class RecoveredFinals {
                 && !filled.contains(recovered)) {
             copyUnsaved(constructed, recovered);
         }
-        Instances.set(field, holder, recovered);
+        set(field, holder, recovered);
+    }
+
+    private static void set(Field field, Object holder, @Nullable Object value) {
+        Class<?> type = field.getType();
+        if (value == null ? type.isPrimitive() : !type.isPrimitive() && !type.isInstance(value)) {
+            throw new StateReadException("The saved state has "
+                    + (value == null
+                            ? "null"
+                            : "a " + Serializers.of(value).descriptor().name())
+                    + " for the final field " + field.getDeclaringClass().getName() + '.' + field.getName()
+                    + ", which is of type " + type.getTypeName() + " now. Give the field its former type.");
+        }
+        Instances.set(field, holder, value);
     }
 
     private static void copyUnsaved(Object from, Object to) {
@@ -147,9 +186,9 @@ final class RecoveredFinals {
         }
     }
 
-    /** Returns whether a saved object will take the place of a constructed one, instead of filling it. */
+    /** Returns whether a constructed object is not filled: the saved one will take its place, or it is a lock. */
     boolean isReplaced(int slot, @Nullable Object there) {
-        return assigned.get(slot) && !canFill(slot, there);
+        return (there != null && there.getClass() == Object.class) || (assigned.get(slot) && !canFill(slot, there));
     }
 
     private boolean canFill(int slot, @Nullable Object there) {
@@ -176,7 +215,7 @@ final class RecoveredFinals {
                 : canFillBehind(slot, today.shown(there));
     }
 
-    /** Returns whether an object has the saved class, or is another collection that can take the saved elements. */
+    /** Returns whether an object equals the saved one once it is filled, as far as the type of its field allows. */
     private boolean isAlike(int slot, Object there, Serializer today) {
         Descriptor saved = stored.typeOf(slot).descriptor;
         Serializer then = graph.serializer(stored.typeOf(slot));
@@ -184,16 +223,20 @@ final class RecoveredFinals {
                 && then.fillsLater()
                 && !Form.isEager(saved)
                 && FinalFields.fits(today, saved, then instanceof SaveableSerializer ? then : null)
-                && (today.descriptor().name().equals(then.descriptor().name())
-                        || ((there instanceof Collection<?> || there instanceof Map<?, ?>)
-                                && !saved.isFixed()
-                                && !then.type().isArray()));
+                && (converted.get(slot)
+                        ? (there instanceof Collection<?> || there instanceof Map<?, ?>)
+                                && !then.type().isArray()
+                        : today.descriptor().name().equals(then.descriptor().name())
+                                && FinalFields.isSameKind(graph, slot, there, today, false));
     }
 
     /** Returns whether the collection behind a constructed view can be filled with the one behind the saved view. */
     private boolean canFillBehind(int view, @Nullable Object shown) {
         List<Long> saved = new ArrayList<>(1);
         stored.scan().made(stored.typeOf(view), atFields(view), saved::add);
+        if (saved.size() == 1 && converted.get(view)) {
+            converted.set(stored.slot(saved.get(0)));
+        }
         return saved.size() == 1 && canFill(stored.slot(saved.get(0)), shown);
     }
 

@@ -69,6 +69,50 @@ public class RestorePointsTest {
         }
     }
 
+    @Checkpointed(name = "voucher", recoverFinals = true)
+    static final class Voucher {
+        private static int issued;
+        private final int number = ++issued;
+        private final List<Integer> series = List.of(number);
+        private final int[] uses = new int[number];
+        private final List<String> notes = new ArrayList<>();
+
+        @Journaled
+        void use(String note) {
+            uses[0]++;
+            notes.add(note);
+        }
+
+        @Override
+        public String toString() {
+            return number + " " + series + " " + uses[0] + "/" + uses.length + " " + notes;
+        }
+    }
+
+    @Test
+    void recoveredFinals_keepTheirSavedValuesThroughARestoreAndItsUndo() {
+        Voucher.issued = 0;
+        RestorePoint point;
+        try (World ignored = new World(disk)) {
+            Voucher voucher = new Voucher();
+            voucher.use("a");
+            point = RestorePoints.create(voucher);
+        }
+        World world = new World(disk);
+        Voucher voucher = new Voucher();
+        voucher.use("b");
+        RestorePoint undo = RestorePoints.restore(voucher, point).undo();
+        voucher.use("c");
+        assertThat(voucher).hasToString("1 [1] 2/1 [a, c]");
+        world.crash(disk, 1);
+        try (World ignored = new World(disk)) {
+            Voucher again = new Voucher();
+            assertThat(again).hasToString("1 [1] 2/1 [a, c]");
+            RestorePoints.restore(again, undo);
+            assertThat(again).hasToString("1 [1] 2/1 [a, b]");
+        }
+    }
+
     private static List<Stock> stocks() {
         return List.of(new Stock("north"), new Stock("south"), new Stock("west"));
     }
