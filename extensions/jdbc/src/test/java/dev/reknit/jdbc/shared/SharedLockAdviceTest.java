@@ -12,11 +12,16 @@ import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.durable.Checkpoints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +69,64 @@ class SharedLockAdviceTest {
         start(impatient, atomicCall).join();
 
         assertThat(holder.amounts()).containsExactlyInAnyOrder(0L, 0L, 0L, 1L, 2L, 3L, 100L, 100L);
+    }
+
+    @Test
+    void getterThatTimesOut_succeedsWhenItIsTriedAgain() {
+        Wallet wallet = whileASnapshotIsDelayed(
+                impatient,
+                each -> assertThatThrownBy(impatient.start(each::size)::join)
+                        .cause()
+                        .isInstanceOf(LockTimeoutException.class)
+                        .hasMessageContainingAll(
+                                "A getter has waited", "Try again, or raise reknit.store.<name>.timeout"));
+
+        assertThat(wallet.size()).isEqualTo(1);
+    }
+
+    @Test
+    void getterThatTimesOut_succeedsWithALongerTimeout() throws Exception {
+        List<FutureTask<Integer>> sizes = new ArrayList<>();
+        whileASnapshotIsDelayed(patient, wallet -> {
+            FutureTask<Integer> size = new FutureTask<>(() -> patient.call(wallet::size));
+            sizes.add(size);
+            Thread getter = new Thread(size);
+            getter.start();
+            Instance.await(() -> Stream.of(getter.getStackTrace())
+                    .anyMatch(each -> each.getMethodName().equals("snapshot")));
+        });
+
+        assertThat(sizes.get(0).get()).isEqualTo(1);
+    }
+
+    /** Runs a task while a call holds a wallet of size 1, and a getter waits in the factory for a snapshot of it. */
+    private static Wallet whileASnapshotIsDelayed(SharedNode node, Consumer<Wallet> task) {
+        AtomicBoolean isDelayed = new AtomicBoolean();
+        Phaser factory = new Phaser(2);
+        Wallet.Rich wallet = (Wallet.Rich) node.call(() -> get(SharedNode.WALLET, key -> {
+            if (isDelayed.getAndSet(false)) {
+                factory.arriveAndAwaitAdvance();
+                factory.arriveAndAwaitAdvance();
+            }
+            return node.construct(key);
+        }));
+        wallet.add(1);
+        wallet.atomically(() -> {
+            isDelayed.set(true);
+            CompletableFuture<Integer> first = node.start(wallet::size);
+            factory.arriveAndAwaitAdvance();
+            try {
+                task.accept(wallet);
+            } finally {
+                factory.arrive();
+            }
+            assertThat(first.join()).isEqualTo(1);
+        });
+        return wallet;
+    }
+
+    private static <T> T get(Class<T> type, Function<String, Wallet> factory) {
+        return Checkpoints.get(type, "ann", factory.andThen(type::cast));
     }
 
     @Test

@@ -475,7 +475,8 @@ public class AtomicDataSourceTest {
             assertThatThrownBy(() -> Program.run(connection, "select 1")).isInstanceOf(SQLException.class);
             assertThatThrownBy(() -> program.pay(1)).hasMessageContaining("cannot join the surrounding transaction");
         }
-        assertBoth(0);
+        inTransaction(() -> program.pay(2), true);
+        assertBoth(2);
     }
 
     @Test

@@ -147,8 +147,9 @@ public class JakartaTransactionsTest {
                     program.pay(16);
                     assertThat(catchThrowable(transactions::begin)).isNull();
                 }))
-                .hasMessageContaining("left it open");
-        assertKept(7, 7);
+                .hasMessageContaining("left it open. Commit it, or begin it before the method is called");
+        spring().executeWithoutResult(status -> program.pay(32));
+        assertKept(39, 39);
     }
 
     /** As a mapper writes them. */
@@ -178,7 +179,8 @@ public class JakartaTransactionsTest {
         assertThat(thrown)
                 .hasSize(2)
                 .allSatisfy(each -> assertThat(each).hasMessageContaining("not in a Synchronization"));
-        assertKept(3, 3);
+        program.pay(1);
+        assertKept(4, 4);
     }
 
     /** The manager's own thread rolls it back. */
@@ -226,6 +228,10 @@ public class JakartaTransactionsTest {
         program.pay(2);
         assertThatThrownBy(Narayana.MANAGER::commit).hasStackTraceContaining("was to commit without its objects");
         assertKept(0, 0);
+        transactions.begin();
+        program.pay(4);
+        transactions.commit();
+        assertKept(4, 4);
     }
 
     @Test
@@ -234,6 +240,8 @@ public class JakartaTransactionsTest {
         begin(raw);
         assertThatThrownBy(() -> program.pay(1)).hasMessageContaining("Use a pool that enlists");
         assertKept(0, 0);
+        program.pay(2); // The restarted program has a pool that enlists.
+        assertKept(2, 2);
     }
 
     @Test
