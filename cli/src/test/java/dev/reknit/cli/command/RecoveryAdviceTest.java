@@ -120,6 +120,23 @@ class RecoveryAdviceTest {
         assertThat(Shelf.run("show", folder, "OrderBook", "main").out()).contains("volume = 1111");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void fileThatARepairSetAside_preventsADeletionUntilItIsGone(boolean isMoved) throws IOException {
+        Shop.fill(folder);
+        Path file = Files.writeString(folder.resolve(CHECKPOINT + ".damaged"), "york");
+        assertThatThrownBy(() -> start(environment -> Checkpoints.delete(Shop.class, "york")))
+                .hasMessageContainingAll(CHECKPOINT + ".damaged", "Delete them, or move them away");
+
+        if (isMoved) {
+            Files.move(file, above.resolve("evidence"));
+        } else {
+            Files.delete(file);
+        }
+        start(environment -> Checkpoints.delete(Shop.class, "york"));
+        expectSold(Map.of());
+    }
+
     private static String text(ByteBuffer record) {
         return ISO_8859_1.decode(record.duplicate()).toString();
     }

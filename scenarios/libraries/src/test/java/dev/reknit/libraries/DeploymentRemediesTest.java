@@ -2,13 +2,22 @@ package dev.reknit.libraries;
 
 import static dev.reknit.libraries.Program.Way.BUILD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the advice about state that changes how an application is deployed or started, rather than its source. */
 @Tag("integration")
@@ -50,6 +59,7 @@ class DeploymentRemediesTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void twoCodecsOfOneType_areRejectedUntilOneIsRemoved() throws Exception {
         String codec = """
                 package com.acme;
@@ -75,6 +85,75 @@ class DeploymentRemediesTest {
         Project advised = new Project(BUILD, folder).codec("com.acme.First").module(sources);
         advised.run(MAIN, "step");
         assertThat(advised.run(MAIN)).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, Plain", "false, Value", "true, Plain"})
+    void classInAClosedPackage_isRejectedUntilItsModuleOpensIt(boolean isWoven, String type) throws Exception {
+        assumeTrue(isWoven || Boolean.getBoolean("reknit.slow"));
+        String plain =
+                "package org.parts; public class Plain { private int n; public Plain(int all) { n = all; } public int n() { return n; } }";
+        Project project = new Project(BUILD, folder)
+                .module(isWoven, plain.replace("return n; } }", "return n; } public record Value(int n) { } }"));
+        Path library = Program.files(folder).stream()
+                .filter(each -> each.endsWith("module.jar"))
+                .findAny()
+                .orElseThrow();
+        String name = type.equals("Plain") ? "org.parts.Plain" : "org.parts.Plain.Value";
+        project.module(shop(
+                        "",
+                        "%1$s part; @Journaled void step() { part = new %1$s(7); } Object show() { return part.n(); }"
+                                .formatted(name)))
+                .options("--module-path=" + library, "--add-modules=parts", "--add-reads=parts=ALL-UNNAMED");
+        declareModule(library, "");
+        expectAdvice(project, "Shop.part", "module parts must declare \"opens org.parts\"");
+
+        declareModule(library, "opens org.parts;");
+        project.run(MAIN, "step");
+        assertThat(project.run(MAIN)).containsExactly("7");
+    }
+
+    private void declareModule(Path jar, String directives) throws IOException {
+        Path source = Files.writeString(
+                folder.resolve("module-info.java"), "module parts { exports org.parts; " + directives + " }");
+        String[] arguments = {
+            "--patch-module=parts=" + jar.resolveSibling("classes"),
+            "-d",
+            folder.resolve("parts").toString(),
+            source.toString()
+        };
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
+                .isZero();
+        put(jar, "module-info.class", folder.resolve("parts/module-info.class"));
+    }
+
+    private static void put(Path jar, String name, Path file) throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(jar)) {
+            Files.copy(file, zip.getPath(name), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Outlet", "Middle"})
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void unwovenSubclass_isRejectedUntilItIsWoven(String subclass) throws Exception {
+        String source = shop(
+                                "",
+                                "Part part; @Journaled void step() { part = new Special(); } Object show() { return ((Special) part).size; }")
+                        .replace("new Shop()", "new Outlet()")
+                + "class Outlet extends Shop { int visits; } class Part { int n; } class Middle extends Part { int width; } class Special extends Middle { int size = 7; }";
+        Project partial = new Project(BUILD, folder).module(source);
+        String file = "com/acme/" + subclass + ".class";
+        Path compiled = Program.files(folder).stream()
+                .filter(each -> each.endsWith(file))
+                .findAny()
+                .orElseThrow();
+        put(compiled.resolve("../../../../module.jar").normalize(), file, compiled);
+        expectAdvice(partial, subclass, "is not woven itself", "include it in weaving");
+
+        Project advised = new Project(BUILD, folder).module(source);
+        advised.run(MAIN, "step");
+        assertThat(advised.run(MAIN)).containsExactly("7");
     }
 
     private static void expectAdvice(Project project, String... words) throws IOException, InterruptedException {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +66,20 @@ class RemediesTest {
         List<String> problems = project(Way.BUILD, OF_BUILD, Mistake::wrong).problems();
 
         OF_BUILD.forEach(each -> expectAdvice(each, problems.stream()));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void agent_reportsEachMistakeOfTheBuildWithItsAdvice() throws Exception {
+        Project project = project(Way.AGENT, OF_BUILD, Mistake::wrong);
+        project.runDespiteErrors(MAIN);
+
+        // The agent leaves these warnings to the weave report.
+        Set<String> unlogged = Set.of("NoParameters0", "Unsaved0", "StaticEphemeral0", "ReplicatedOutbox0");
+        OF_BUILD.stream()
+                .filter(each -> !unlogged.contains(each.name()))
+                .forEach(each ->
+                        expectAdvice(each, project.log().lines().map(line -> line.replace(" WARN ", " WARNING "))));
     }
 
     @ParameterizedTest
@@ -199,10 +215,14 @@ class RemediesTest {
         String step = "try { var it = new Self(); if (arguments.length > 0) { it.step(); }"
                 + " System.out.println(\"Self \" + it.show()); } catch (Exception | AssertionError e) {"
                 + " System.out.println((\"Self" + FAILED + "\" + e).replace('\\n', ' ')); }\n";
-        // The mistakes of a build are never run, and need not have the methods.
+        // The mistakes of a build are only loaded, and need not have the methods. The agent logs in the background, so
+        // that program ends in an orderly way.
         String steps = mistakes == OF_BUILD
-                ? ""
-                : mistakes.stream().map(each -> each.named(step)).collect(Collectors.joining());
+                ? mistakes.stream()
+                        .map(each -> each.named("Self.class.getNestMembers();\n"))
+                        .collect(Collectors.joining())
+                : mistakes.stream().map(each -> each.named(step)).collect(Collectors.joining())
+                        + "Runtime.getRuntime().halt(0);";
         Project project = new Project(way, folder);
         List<String> library = new ArrayList<>(List.of(UNWRITABLE));
         StringBuilder classes = new StringBuilder();
@@ -220,6 +240,6 @@ class RemediesTest {
         return project.module(library.toArray(String[]::new))
                 .module("package com.acme; import dev.reknit.runtime.durable.*;"
                         + " public class Main { public static void main(String[] arguments) { " + steps
-                        + " Runtime.getRuntime().halt(0); } } " + classes);
+                        + " } } " + classes);
     }
 }

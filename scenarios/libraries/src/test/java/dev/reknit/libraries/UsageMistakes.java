@@ -1,5 +1,6 @@
 package dev.reknit.libraries;
 
+import static dev.reknit.libraries.Edits.accepted;
 import static dev.reknit.libraries.Edits.mistake;
 import static dev.reknit.libraries.Edits.replace;
 import static dev.reknit.libraries.Mistake.COUNT;
@@ -283,7 +284,7 @@ final class UsageMistakes {
                             caller(
                                     """
                                     Thread reader = new Thread(data::count);
-                                    data.step(() -> { reader.start(); while (reader.getState() == Thread.State.RUNNABLE) { Thread.yield(); } });
+                                    data.step(() -> { reader.start(); while (EnumSet.of(Thread.State.RUNNABLE, Thread.State.BLOCKED).contains(reader.getState())) { Thread.yield(); } });
                                     reader.join();""",
                                     COUNT
                                             + "public int count() { return n; } @Journaled void step(Runnable then) { n++; then.run(); }"),
@@ -318,6 +319,56 @@ final class UsageMistakes {
                             "Call the object that new has returned",
                             "2",
                             replace("ALL.get(ALL.size() - 1)", "data")),
+                    mistake(
+                            "Reentering",
+                            REPLICAS.formatted("""
+                                    @Ephemeral private final int number = Replicas.number();
+                                    static Data proxy;
+                                    static RuntimeException refused;
+                                    void look() { try { if (number == 1) { proxy.show(); } } catch (RuntimeException e) { refused = e; } }""", "")
+                                    .replace("@Journaled void step() { n++;", "@Atomic void step() { n++; look();")
+                                    .replace(
+                                            "data.step();",
+                                            "Data.proxy = data; data.step(); if (Data.refused != null) { throw Data.refused; }"),
+                            "calls its own primary; let|call this instead",
+                            "3",
+                            replace("proxy.show()", "this.show()")),
+                    mistake(
+                            "Outvoted",
+                            REPLICAS.formatted(
+                                            "@Ephemeral private final int number = Replicas.number(); int check() { return number == 0 ? -1 : n; }",
+                                            "")
+                                    .replace("@Redundant", "@Redundant(strategy = Strategy.VOTE)")
+                                    .replace("data.step();", "both(data);")
+                                    .replace(
+                                            "class Self {",
+                                            "class Self { @Atomic void both(Data it) { it.step(); it.check(); }"),
+                            "contradicts the majority|Call the method once outside of that call, and then retry",
+                            "2",
+                            replace(
+                                    "both(data);",
+                                    "try { both(data); } catch (ResultRejectedException e) { data.check(); both(data); }"
+                                            + accepted("replica 0") + accepted("REPLICA_PROMOTED"))),
+                    mistake(
+                            "Unprovided",
+                            caller(
+                                            "var provider = java.security.Security.getProvider(\"SunJCE\"); java.security.Security.removeProvider(\"SunJCE\");"
+                                                    + " try { data.step(); } finally { java.security.Security.addProvider(provider); }",
+                                            COUNT + "UUID id; @Journaled void step() { id = UUID.randomUUID(); n++; }")
+                                    .replace(
+                                            "@Checkpointed static", "@Checkpointed(journal = JournalMode.CALLS) static")
+                                    .replace("final Data data = new Data();", "Data data;")
+                                    .replace("try { data", "try { data = new Data(); data"),
+                            "Enable a security provider that has it",
+                            "2",
+                            replace("try { data", "try { java.security.Security.addProvider(provider); data")),
+                    mistake(
+                            "NoAttempts",
+                            sending(OUTBOX.replace("delivered::add", "delivered::add, 0")),
+                            "use 1 or more, or omit it for no limit",
+                            "2a",
+                            replace("add, 0", "add, 1"),
+                            replace("add, 0", "add")),
                     mistake(
                             "Unreplicated",
                             caller("data.step(); Replicas.primary(data);", "private " + STEP),

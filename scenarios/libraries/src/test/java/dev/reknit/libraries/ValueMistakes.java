@@ -58,7 +58,7 @@ final class ValueMistakes {
                     Thread other = new Thread(() -> org.parts.Self.change());
                     others.add(other);
                     other.start();
-                    while (other.getState() == Thread.State.RUNNABLE) { Thread.yield(); }
+                    while (EnumSet.of(Thread.State.RUNNABLE, Thread.State.BLOCKED).contains(other.getState())) { Thread.yield(); }
                 }
             }
             @Checkpointed static class Data {
@@ -96,7 +96,7 @@ final class ValueMistakes {
             Object show() { return stock.item.n + " " + (cart.picked == stock.item || "a".equals(cart.picked)); }""");
 
     private static final String PRICED = plain("""
-            static class Price { int cents; List<String> tags = List.of("a"); Price(int all) { cents = all; } }
+            static class Price { private int cents; private List<String> tags = List.of("a"); Price(int all) { cents = all; } }
             @Checkpointed static class Offer { @Key final int id; Price price; Offer(int id) { this.id = id; } }
             final Offer one = new Offer(1), other = new Offer(2);
             @Atomic void raise(Offer a, Offer b) { a.price = b.price = new Price(a.price == null ? 1 : a.price.cents + 1); }
@@ -117,13 +117,17 @@ final class ValueMistakes {
                             + "@Journaled%s void add(byte[] data) { n += data.length; } void step() { add(new byte[80_000]); }");
     private static final Edit LARGER_SEGMENTS = replace("=65536", "=1048576");
 
-    private static final String CELLS = library("""
+    private static final String REFLECTION = """
             public static void set(Object holder, int to) throws Exception {
-                java.lang.reflect.Field field = holder.getClass().getDeclaredField("n");
+                java.lang.reflect.Field field = holder.getClass().getDeclaredFields()[0];
                 field.setAccessible(true);
                 field.set(holder, to);
-            }""") + caller("""
+            }""";
+
+    private static final String CELLS = caller("""
             data.fill();
+            Checkpoints.checkpoint(data);
+            // This waits for the verification of the first checkpoint, which would otherwise find the write.
             Checkpoints.checkpoint(data);
             var cell = data.cells.get(0);
             for (int i = 0; i < 2; i++) { %s Checkpoints.checkpoint(data); }""", """
@@ -133,7 +137,6 @@ final class ValueMistakes {
             Object show() { return cells.get(0).n; }
             @Journaled void fill() { while (cells.size() < %d) { cells.add(new Cell()); } }
             @Journaled void visit(Cell cell) throws Exception { visits++; %s }""");
-    private static final Edit BY_SETTER = replace("org.parts.Self.set(cell, ", "cell.set(");
 
     static final List<Mistake> OF_VALUES = Stream.of(
                     mistake(
@@ -414,16 +417,19 @@ final class ValueMistakes {
                             replace("visit(rows)", "visit(rows.get(0))")),
                     mistake(
                             "Bypassed",
-                            CELLS.formatted("org.parts.Self.set(cell, cell.n + 1); data.visit(cell);", 1_000, ""),
+                            library(REFLECTION)
+                                    + CELLS.formatted(
+                                            "org.parts.Self.set(cell, cell.n + 1); data.visit(cell);", 1_000, ""),
                             "REFLECTIVE_WRITE_DETECTED|call setters instead of using reflection",
                             "6",
-                            BY_SETTER),
+                            replace("org.parts.Self.set(cell, ", "cell.set(")),
                     mistake(
                             "Reflected",
-                            CELLS.formatted("data.visit(cell);", 25_000, "org.parts.Self.set(cell, cell.n + 1);"),
+                            "class SelfFields { " + REFLECTION + " }"
+                                    + CELLS.formatted("data.visit(cell);", 25_000, "SelfFields.set(cell, cell.n + 1);"),
                             "REFLECTIVE_WRITE_POSSIBLE|call setters instead",
                             "6",
-                            BY_SETTER))
+                            replace("SelfFields.set(cell, ", "cell.set(")))
             .flatMap(List::stream)
             .toList();
 

@@ -366,7 +366,8 @@ final class ReplicaCall {
             throw new ResultRejectedException(
                     method.guarded().site() + ": the primary of " + durable
                             + " contradicts the majority, and cannot be replaced within a call that has changed"
-                            + " it. Retry that call, and change the object only through its methods",
+                            + " it. Call the method once outside of that call, and then retry. Change the object only"
+                            + " through its methods",
                     outvoted.result);
         }
         long began = now();

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.serializer;
 
+import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
@@ -31,6 +32,11 @@ public final class RefusedSerializer extends Serializer {
     public RefusedSerializer(Class<?> type, String reason) {
         super(type, List.of(), Descriptor.of(Kind.OBJECT, List.of(new Shape(type.getName(), List.of(), List.of()))));
         this.reason = reason;
+    }
+
+    /** Returns the serializer of a class whose members, or those of a superclass {@code level}, are inaccessible. */
+    public static RefusedSerializer closed(Class<?> type, Class<?> level) {
+        return new RefusedSerializer(type, "whose package is not open: " + OpenPackages.cure(level));
     }
 
     public static @Nullable String reason(Class<?> type) {

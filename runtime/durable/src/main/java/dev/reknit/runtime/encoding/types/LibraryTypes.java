@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -97,7 +96,7 @@ public final class LibraryTypes {
             }
             return new FieldsSerializer(type);
         } catch (InaccessibleObjectException closed) {
-            return new RefusedSerializer(type, "whose package is not open: " + OpenPackages.cure(type));
+            return RefusedSerializer.closed(type, type);
         } catch (LinkageError missing) {
             return refused(type, "whose members cannot be read (" + missing + ")");
         }

@@ -65,9 +65,7 @@ final class RecordSerializer extends Serializer {
             return new RecordSerializer(
                     type, shape, holdsValuesOnly(type) ? Kind.VALUE : Kind.RECORD, writers, maker(type));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            return new RefusedSerializer(
-                    type,
-                    "a record whose components cannot be reached (" + e.getMessage() + "): open its package to Reknit");
+            return RefusedSerializer.closed(type, type);
         }
     }
 

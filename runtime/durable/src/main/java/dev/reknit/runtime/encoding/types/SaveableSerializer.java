@@ -20,6 +20,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,6 +95,8 @@ public final class SaveableSerializer extends Serializer {
             try {
                 shapes.add(0, Shape.of(each));
                 classes.add(0, each);
+            } catch (InaccessibleObjectException closed) {
+                return RefusedSerializer.closed(type, each);
             } catch (ReflectiveOperationException | RuntimeException e) {
                 return new RefusedSerializer(
                         type,
@@ -107,10 +110,7 @@ public final class SaveableSerializer extends Serializer {
             return new RefusedSerializer(
                     type, "which is a Spring component rather than state: mark the field that refers to it @Ephemeral");
         } catch (ReflectiveOperationException | RuntimeException e) {
-            return new RefusedSerializer(
-                    type,
-                    "whose constructor for saved state cannot be reached (" + e.getMessage() + "): open its package to "
-                            + "Reknit, or weave it again with this version");
+            return RefusedSerializer.closed(type, type);
         }
     }
 
@@ -227,9 +227,7 @@ public final class SaveableSerializer extends Serializer {
             return field;
         } catch (ReflectiveOperationException | RuntimeException closed) {
             throw new StateReadException(
-                    "The field " + type.getName() + '.' + name + " cannot be accessed (" + closed
-                            + "): open its package to Reknit",
-                    closed);
+                    "The field " + type.getName() + '.' + name + " cannot be accessed: " + closed, closed);
         }
     }
 
