@@ -255,7 +255,7 @@ class ThreeMembersTest {
             List<String> part = each.get();
             assertThatThrownBy(() -> part.add("y"))
                     .hasMessageContainingAll("was changed outside of its @Journaled methods", "or change a copy");
-            List<String> copy = new ArrayList<>(part);
+            List<String> copy = new ArrayList<>(each.get());
             copy.add("y");
             assertThat(copy).hasSize(2);
             assertThat(each.get()).hasSize(1);
