@@ -70,9 +70,10 @@ final class UnlockedParts {
      * part may have left that state after it was handed out.
      */
     private static void refuseIfPart(AtomicUnit unit, Object part, CommitView from, List<CallJournal> locked) {
+        // A locked state lacks a part that the unit has dropped, and has no number yet for one that it has added.
         boolean hasOwner = locked.stream()
                 .map(CallJournal::forCommit)
-                .anyMatch(each -> (each.mayHave(part) || from.isClosed()) && each.has(part));
+                .anyMatch(each -> (!from.isClosed() && each.table().isKnown(part)) || each.has(part));
         if (isIn(from, part, unit, hasOwner)) {
             throw UnitChanges.notLocked(unit, part, from.object());
         }

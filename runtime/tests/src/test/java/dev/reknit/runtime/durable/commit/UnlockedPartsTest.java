@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.Key;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Stock;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A call on something else changes a part of a durable object that bears no mark. */
 class UnlockedPartsTest {
@@ -205,6 +208,74 @@ class UnlockedPartsTest {
             int[] held = yard.rows.get(0);
             assertThatThrownBy(() -> service.increment(held)).isInstanceOf(RefusedCallException.class);
             assertThat(held).containsExactly(0);
+        }
+    }
+
+    static final class Crate {
+        private int[] cells = {0};
+    }
+
+    @Checkpointed
+    static final class Shed {
+        @Key
+        private final String name;
+
+        private final List<Crate> crates = new ArrayList<>();
+
+        Shed(String name) {
+            this.name = name;
+        }
+
+        @Journaled
+        void put(Crate crate) {
+            crates.add(crate);
+        }
+
+        @Journaled
+        Crate take() {
+            return crates.remove(0);
+        }
+
+        @Atomic(lockTimeout = 1)
+        void incrementAndCopy(boolean copiesFirst) {
+            Crate crate = crates.get(0);
+            crate.cells = copiesFirst ? crate.cells.clone() : crate.cells;
+            crate.cells[0]++;
+            crate.cells = copiesFirst ? crate.cells : crate.cells.clone();
+        }
+
+        @Atomic
+        void occupy(Runnable task) {
+            task.run();
+        }
+    }
+
+    /** Waiting for the former owner, out of the order of locking, could deadlock with its call. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void movedElementThatReplacesAPart_needsNoLockOfItsFormerOwner(boolean copiesFirst) throws InterruptedException {
+        try (World ignored = new World(disk)) {
+            Shed former = new Shed("former");
+            Shed shed = new Shed("shed");
+            former.put(new Crate());
+            Crate moved = former.take();
+            moved.cells[0]++;
+            shed.put(moved);
+            CompletableFuture<Void> entered = new CompletableFuture<>();
+            CompletableFuture<Void> finished = new CompletableFuture<>();
+            Thread other = new Thread(() -> former.occupy(() -> {
+                entered.complete(null);
+                finished.join();
+            }));
+            other.start();
+            entered.join();
+            try {
+                shed.incrementAndCopy(copiesFirst);
+            } finally {
+                finished.complete(null);
+                other.join();
+            }
+            assertThat(moved.cells).containsExactly(2);
         }
     }
 
