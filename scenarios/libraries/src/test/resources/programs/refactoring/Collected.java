@@ -186,12 +186,10 @@ class Repo {
     final Map<Integer, String> rows = new HashMap<>();
 
     static Repo get() {
-        return Holder.repo;
+        return repo;
     }
 
-    static class Holder {
-        static Repo repo = new Repo();
-    }
+    static Repo repo = new Repo();
 
     static class Page {
         static int instances;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
@@ -20,9 +19,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class RefactoringTest {
     private static final String RECOVER_FINALS = "@Checkpointed(recoverFinals = true)";
-
-    /** From this version on, the JVM does not tell whether a holder class is initialized. */
-    private static final int JAVA_WITHOUT_HOLDERS = 22;
 
     @TempDir
     Path folder;
@@ -79,13 +75,10 @@ class RefactoringTest {
 
     private void expectOverwrittenStatics(Program program) throws IOException {
         expect("singletons", "1 [n1, n2] 1");
-        List<String> expected = Runtime.version().feature() < JAVA_WITHOUT_HOLDERS
-                ? List.of("com.acme.Repo$Holder.repo", "com.acme.Client.NAMES")
-                : List.of("com.acme.Client.NAMES");
         softly.assertThat(program.log().lines().filter(each -> each.contains("RECOVERY_STATIC_OVERWRITTEN")))
                 .allMatch(each -> each.contains("@Ephemeral") && each.contains("create the object in the constructor"))
                 .map(each -> each.replaceAll(".* field=(\\S+) .*", "$1"))
-                .containsExactlyInAnyOrderElementsOf(expected);
+                .containsExactlyInAnyOrder("com.acme.Repo.repo", "com.acme.Client.NAMES");
     }
 
     private void expectAdvice() {
