@@ -1,5 +1,6 @@
 package dev.reknit.libraries;
 
+import static dev.reknit.libraries.Program.Way.AGENT;
 import static dev.reknit.libraries.Program.Way.BUILD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -143,17 +144,40 @@ class DeploymentRemediesTest {
                         .replace("new Shop()", "new Outlet()")
                 + "class Outlet extends Shop { int visits; } class Part { int n; } class Middle extends Part { int width; } class Special extends Middle { int size = 7; }";
         Project partial = new Project(BUILD, folder).module(source);
-        String file = "com/acme/" + subclass + ".class";
-        Path compiled = Program.files(folder).stream()
-                .filter(each -> each.endsWith(file))
-                .findAny()
-                .orElseThrow();
-        put(compiled.resolve("../../../../module.jar").normalize(), file, compiled);
+        unweave(subclass);
         expectAdvice(partial, subclass, "is not woven itself", "include it in weaving");
 
         Project advised = new Project(BUILD, folder).module(source);
         advised.run(MAIN, "step");
         assertThat(advised.run(MAIN)).containsExactly("7");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void unwovenStoredClass_isReportedUntilTheBuildOrTheAgentWeavesIt() throws Exception {
+        String source = shop(
+                                "",
+                                "@Ephemeral final Ledger ledger = new Ledger(); static void step(Shop it) { it.ledger.step(); } Object show() { return ledger.n; }")
+                        .replace("it.step()", "step(it)")
+                + "@Checkpointed class Ledger { int n; @Journaled void step() { n++; } }";
+        Project partial = new Project(BUILD, folder).module(source);
+        partial.run(MAIN, "step");
+        unweave("Ledger");
+        partial.runDespiteErrors(MAIN);
+        assertThat(partial.log()).contains("RECOVERY_CLASS_NOT_WOVEN storedClass=com.acme.Ledger", "-javaagent:");
+
+        assertThat(new Project(BUILD, folder).module(source).run(MAIN, "step")).containsExactly("2");
+        assertThat(new Project(AGENT, folder).module(source).run(MAIN, "step")).containsExactly("3");
+    }
+
+    /** Replaces a class of the only module with the output of the compiler. */
+    private void unweave(String name) throws IOException {
+        String file = "com/acme/" + name + ".class";
+        Path compiled = Program.files(folder).stream()
+                .filter(each -> each.endsWith(file))
+                .findAny()
+                .orElseThrow();
+        put(compiled.resolve("../../../../module.jar").normalize(), file, compiled);
     }
 
     private static void expectAdvice(Project project, String... words) throws IOException, InterruptedException {

@@ -216,9 +216,9 @@ final class ValueMistakes {
                             "2",
                             replace("(Runnable) () -> { }", "new Idle()")),
                     mistake(
-                            "Format",
-                            holding("new java.text.DecimalFormat()", ""),
-                            "Self.held|if it holds no data, mark the field @Ephemeral",
+                            "Thrown",
+                            holding("new IllegalStateException()", ""),
+                            "Self.held|StateCodec for it; if it holds no data, mark the field @Ephemeral",
                             "2",
                             EPHEMERAL),
                     mistake(
@@ -226,7 +226,8 @@ final class ValueMistakes {
                             holding("new javax.xml.namespace.QName(\"a\")", ""),
                             "Self.held|keep its data in supported types; if it holds no data",
                             "2",
-                            replace("QName(\"a\")", "QName(\"a\").toString()")),
+                            replace("QName(\"a\")", "QName(\"a\").toString()"),
+                            EPHEMERAL),
                     mistake(
                             "Extending",
                             holding("new Tags()", "static class Tags extends ArrayList<String> { }"),
