@@ -281,6 +281,48 @@ class SetupAdviceTest {
     }
 
     @Test
+    void finalFieldOfALibrary_keepsItsValueOnceItIsNotFinal() throws Exception {
+        String shop =
+                "@Checkpointed class Shop { Total total = new Total(0); @Journaled void sell() { total = new Total(total.count + 1); } int sold() { return total.count; } }";
+        String total = "class Total { %s int count; Total(int count) { this.count = count; } }";
+        assertThat(withLibrary(shop, total.formatted("final")).run()).contains("sold 1");
+
+        assertThat(withLibrary(shop, total.formatted("")).run()).contains("sold 2");
+    }
+
+    @Test
+    void serializationProxyThatHasBecomeARecord_isReadByTheFormerVersion() throws Exception {
+        String shop =
+                "@Checkpointed class Shop { Total total = new Total(0); @Journaled void sell() { total = new Total(total.count + 1); } int sold() { return total.count; } }";
+        String total = """
+                class Total implements java.io.Serializable {
+                    final transient int count;
+                    Total(int count) { this.count = count; }
+                    Object writeReplace() { return new Form(count); }
+                    %s Object readResolve() { return new Total(count); } }
+                }""";
+        ClassFolder former = withLibrary(
+                shop,
+                total.formatted(
+                        "static class Form implements java.io.Serializable { final int count; Form(int count) { this.count = count; }"));
+        assertThat(former.run()).contains("sold 1");
+        assertThat(withLibrary(shop, total.formatted("record Form(int count) implements java.io.Serializable {"))
+                        .run())
+                .contains("Use the version of the library that wrote it")
+                .doesNotContain("not final", "sold");
+
+        assertThat(former.run()).contains("sold 2");
+    }
+
+    private ClassFolder withLibrary(String shop, String total) throws IOException {
+        ClassFolder classes = compile(MAIN, shop, total);
+        List<String> excluded =
+                total.contains("Form") ? List.of("shop.Total", "shop.Total$Form") : List.of("shop.Total");
+        assertThat(classes.weave(excluded, true, false)).isEmpty();
+        return classes;
+    }
+
+    @Test
     void valueOfAnotherClassLoader_isSavedOnceOneLoaderHasBothClasses() throws Exception {
         ClassFolder plugin = compile("enum Size { LARGE }");
         ClassFolder classes = woven(MAIN, """

@@ -97,6 +97,7 @@ final class FormReader {
         Class<?> type = type();
         boolean isReadable = Serializable.class.isAssignableFrom(type)
                 && !StateTypes.isPlatform(type)
+                && !type.isRecord()
                 && LibraryTypes.refusal(type) == null;
         Constructor<?> constructor = isReadable ? SerialClass.of(type).constructor() : null;
         if (constructor == null) {

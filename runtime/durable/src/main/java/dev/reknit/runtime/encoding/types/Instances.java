@@ -98,9 +98,24 @@ public final class Instances {
             field.set(holder, value);
         } catch (IllegalAccessException denied) {
             throw new StateReadException(
-                    "The field " + field + " cannot be set: " + denied.getMessage()
-                            + ". Allow Reknit to change final fields, or make it not final.",
+                    "The field " + field + " cannot be set: " + denied.getMessage() + ". Make it not final, or "
+                            + permissionToSet(field.getDeclaringClass()) + ".",
                     denied);
         }
+    }
+
+    /**
+     * Describes how to permit changes to the final fields of a class on Java 26 and later (JEP 500). A package that
+     * {@link OpenPackages} has opened at run time does not count for this permission.
+     */
+    private static String permissionToSet(Class<?> type) {
+        Module own = Instances.class.getModule();
+        String option =
+                "start the JVM with --enable-final-field-mutation=" + (own.isNamed() ? own.getName() : "ALL-UNNAMED");
+        if (!type.getModule().isNamed()) {
+            return option;
+        }
+        return option + " and declare \"opens " + type.getPackageName() + (own.isNamed() ? " to " + own.getName() : "")
+                + "\" in module " + type.getModule().getName();
     }
 }
