@@ -119,7 +119,8 @@ public final class DecisionTables {
                         .publish(StoreCode.DATABASE_DECISION_TABLE_MISSING.at(source, "reknit_decision", failure));
                 throw new SQLException(
                         "the table reknit_decision cannot be set up: " + failure.getMessage()
-                                + ". If Jakarta's manager owns the pool, also use JakartaTransactions",
+                                + ". Create it with the DDL in the reknit-jdbc jar; if Jakarta's manager owns the pool,"
+                                + " also use JakartaTransactions",
                         failure.getSQLState(),
                         failure);
             }

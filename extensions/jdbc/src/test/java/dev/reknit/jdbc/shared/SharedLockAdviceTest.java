@@ -13,6 +13,11 @@ import dev.reknit.jdbc.Wallet;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Outbox;
+import dev.reknit.runtime.state.InstanceLock;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +102,46 @@ class SharedLockAdviceTest {
         });
 
         assertThat(sizes.get(0).get()).isEqualTo(1);
+    }
+
+    @Test
+    void getterOfAnObjectThatItsFactoryHolds_succeedsWhenItIsTriedAgain() {
+        Wallet wallet = (Wallet) one.call(() -> get(SharedNode.WALLET, key -> {
+            Wallet.Rich loaded = (Wallet.Rich) one.construct(key);
+            loaded.changing(() -> assertThatThrownBy(one.start(loaded::size)::join)
+                    .cause()
+                    .isInstanceOf(LockTimeoutException.class)
+                    .hasMessageEndingWith("is held by the call that has loaded it. Try again"));
+            return loaded;
+        }));
+
+        assertThat(one.start(wallet::size).join()).isEqualTo(1);
+    }
+
+    @Test
+    void outboxThatATransactionHolds_isReadWhenItIsTriedAgain() throws ReflectiveOperationException {
+        Wallet.Sender mailbox = one.pause()
+                .deliveringTo(message -> {
+                    throw new IOException("the receiver is down");
+                })
+                .mailbox("ann");
+        Field field = mailbox.getClass().getDeclaredField("outbox");
+        field.setAccessible(true);
+        Outbox<?> outbox = (Outbox<?>) field.get(mailbox);
+
+        ann(one).atomically(() -> {
+            mailbox.send("hello");
+            CompletableFuture<?> letters = one.start(outbox::deadLetters);
+            Instance.await(InstanceLock.of(mailbox)::hasQueuedThreads);
+            one.skip(Duration.ofSeconds(1));
+            assertThatThrownBy(letters::join)
+                    .cause()
+                    .isInstanceOf(LockTimeoutException.class)
+                    .hasMessageEndingWith("is still held by another thread. Try again");
+        });
+
+        assertThat(one.start(outbox::deadLetters).join()).isEmpty();
+        assertThat(mailbox.pending()).isEqualTo(1);
     }
 
     /** Runs a task while a call holds a wallet of size 1, and a getter waits in the factory for a snapshot of it. */

@@ -3,45 +3,29 @@ package dev.reknit.jdbc.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.AtomicDataSource;
+import dev.reknit.jdbc.Instance;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.Teller;
-import dev.reknit.jdbc.TestDatabase;
+import dev.reknit.jdbc.Wallet;
+import dev.reknit.jdbc.Wire;
 import dev.reknit.jdbc.WovenClasses;
-import dev.reknit.testkit.crash.SimulatedDisk;
+import dev.reknit.runtime.durable.Outbox;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
 import javax.sql.DataSource;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Provokes the errors about the use of connections in a transaction, and then follows each of their remedies. */
-@Timeout(60)
-class TransactionAdviceTest {
-    private final SimulatedDisk disk = new SimulatedDisk();
-    private final DataSource raw = newLedger();
-    private Program program = new Program(disk.open(), raw);
-
-    private interface Work {
-        void run() throws SQLException;
-    }
-
-    private interface ConnectionWork {
-        void run(Connection connection) throws SQLException;
-    }
-
-    @AfterEach
-    void close() {
-        program.close();
-    }
-
+class TransactionAdviceTest extends AdviceFixture {
     @Test
     void ddl_runsFirstOrOutside_andDeleteReplacesTruncate() {
         Program.run(raw, "create table scratch (id int)");
@@ -186,16 +170,168 @@ class TransactionAdviceTest {
         assertBoth(3);
     }
 
-    private static DataSource newLedger() {
-        DataSource database = TestDatabase.emptyInMemory();
-        Program.createLedger(database);
-        return database;
+    @Test
+    void secondDatabase_isWrittenThroughAnOutbox() throws Exception {
+        DataSource second = AtomicDataSource.of(newLedger());
+        Outbox.Handler<String> handler = amount -> Program.run(second, "insert into ledger values (" + amount + ")");
+        Wallet.Sender mailbox = (Wallet.Sender) WovenClasses.load("Mailbox")
+                .getConstructor(String.class, Outbox.Handler.class)
+                .newInstance("second", handler);
+        assertAdvice(
+                () -> atomically(() -> {
+                    program.pay(100);
+                    Program.run(second, "insert into ledger values (100)");
+                }),
+                "or through an Outbox");
+
+        atomically(() -> {
+            program.pay(1);
+            mailbox.send("7");
+        });
+        Instance.await(() -> mailbox.pending() == 0);
+
+        assertThat(Program.sum(second)).isEqualTo(7);
+        assertBoth(1);
     }
 
-    private static TransactionTemplate spring(DataSource source, int propagation) {
-        TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(source));
-        template.setPropagationBehavior(propagation);
-        return template;
+    @Test
+    void poolAroundTheDataSource_isMovedWithinIt() {
+        try (HikariDataSource around = pool(program.database, 1)) {
+            assertAdvice(() -> payAndWriteOnAnotherThread(around), "A pool has to be within the AtomicDataSource");
+        }
+
+        try (HikariDataSource within = pool(raw, 2)) {
+            restart(within);
+            payAndWriteOnAnotherThread(program.database);
+            assertKept(21, 1);
+        }
+    }
+
+    private void payAndWriteOnAnotherThread(DataSource source) {
+        atomically(() -> {
+            Program.run(source, "insert into ledger values (1)");
+            program.till.deposit(1);
+            onAnotherThread(() -> Program.run(source, "insert into ledger values (20)"));
+        });
+    }
+
+    @Test
+    void commitOnAnotherThread_isRepeatedOnTheThreadOfTheObjects() {
+        inTransaction(connection -> {
+            program.pay(1);
+            assertAdvice(() -> onAnotherThread(connection::commit), "only the thread that has changed them can end it");
+            connection.commit();
+        });
+
+        assertBoth(1);
+    }
+
+    @Test
+    void springTransactionWithoutAConnection_isBegunAgain() {
+        TransactionTemplate lazy = spring(new LazyConnectionDataSourceProxy(program.database));
+        lazy.executeWithoutResult(status -> program.pay(1));
+        wire.exhaust(1);
+        assertAdvice(
+                () -> lazy.executeWithoutResult(status -> program.pay(100)),
+                "the surrounding transaction got no connection",
+                "Roll it back, and begin again");
+
+        lazy.executeWithoutResult(status -> program.pay(2));
+
+        assertBoth(3);
+    }
+
+    @Test
+    void poolThatCannotReportATransaction_isAskedAgain() {
+        try (HikariDataSource pool = pool(raw, 2)) {
+            pool.setAutoCommit(false);
+            Wire exhaustible = new Wire(pool);
+            restart(exhaustible);
+            program.enter(100); // Not committed, as on a connection that a manager has enlisted.
+            exhaustible.exhaust(1);
+            assertAdvice(() -> program.pay(100), "End the transaction, and try again");
+
+            program.pay(1);
+
+            assertBoth(1);
+        }
+    }
+
+    @Test
+    void hiddenRollback_isSentAsItsOwnStatement_orReplacedByARollbackOfEverything() {
+        assertAdvice(
+                () -> payAfterASavepoint(connection -> sql("delete from ledger; rollback to savepoint s")),
+                "Send each savepoint and each rollback to it as a statement of its own",
+                "throw an exception or call Connection.rollback()");
+
+        payAfterASavepoint(connection -> {
+            sql("delete from ledger");
+            sql("rollback to savepoint s");
+        });
+        payAfterASavepoint(Connection::rollback);
+        assertThatThrownBy(() -> atomically(() -> {
+                    program.pay(100);
+                    throw new ArithmeticException();
+                }))
+                .isInstanceOf(ArithmeticException.class);
+
+        assertBoth(1);
+    }
+
+    private void payAfterASavepoint(ConnectionWork undo) {
+        inTransaction(connection -> {
+            program.pay(1);
+            sql("savepoint s");
+            program.pay(100);
+            undo.run(connection);
+            connection.commit();
+        });
+    }
+
+    @Test
+    void tooManySavepoints_areSetByTheConnection_orSpreadOverTransactions() {
+        assertAdvice(
+                () -> depositAndUndoByText(300),
+                "Set savepoints with Connection.setSavepoint and release them, or use shorter transactions");
+
+        inTransaction(connection -> {
+            depositWithoutRows(connection, 300);
+            Savepoint savepoint = connection.setSavepoint();
+            depositWithoutRows(connection, 1);
+            connection.rollback(savepoint);
+            connection.releaseSavepoint(savepoint);
+            connection.commit();
+        });
+        depositAndUndoByText(150);
+        depositAndUndoByText(150);
+
+        assertKept(0, 600);
+    }
+
+    private void depositAndUndoByText(int kept) {
+        inTransaction(connection -> {
+            depositWithoutRows(connection, kept);
+            Program.run(connection, "savepoint s");
+            depositWithoutRows(connection, 1);
+            Program.run(connection, "rollback to savepoint s");
+            connection.commit();
+        });
+    }
+
+    private void depositWithoutRows(Connection connection, int times) throws SQLException {
+        for (int i = 0; i < times; i++) {
+            atomically(() -> program.till.deposit(1));
+            try (Statement statement = connection.createStatement()) {
+                statement.executeUpdate("delete from ledger where amount < 0");
+            }
+        }
+    }
+
+    private static HikariDataSource pool(DataSource target, int size) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setDataSource(target);
+        pool.setMaximumPoolSize(size);
+        return pool;
     }
 
     private void payBySpring(long amount) {
@@ -203,45 +339,5 @@ class TransactionAdviceTest {
             program.till.deposit(amount);
             new JdbcTemplate(program.database).update("insert into ledger values (?)", amount);
         });
-    }
-
-    private void sql(String statement) {
-        Program.run(program.database, statement);
-    }
-
-    private void atomically(Work work) {
-        program.till.atomically(() -> unchecked(work));
-    }
-
-    private void inTransaction(ConnectionWork work) {
-        unchecked(() -> {
-            try (Connection connection = program.database.getConnection()) {
-                connection.setAutoCommit(false);
-                work.run(connection);
-            }
-        });
-    }
-
-    private static void unchecked(Work work) {
-        try {
-            work.run();
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static void assertAdvice(ThrowingCallable mistake, String... advice) {
-        var failure = assertThatThrownBy(mistake);
-        for (String each : advice) {
-            failure.hasStackTraceContaining(each);
-        }
-    }
-
-    private void assertBoth(long amount) {
-        assertThat(Program.sum(raw)).as("rows").isEqualTo(amount);
-        disk.crash(0);
-        program.vanish();
-        program = new Program(disk.open(), raw);
-        assertThat(program.till.balance()).as("object after a crash").isEqualTo(amount);
     }
 }
