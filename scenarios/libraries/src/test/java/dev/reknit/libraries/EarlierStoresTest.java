@@ -25,7 +25,7 @@ class EarlierStoresTest {
     @ParameterizedTest
     @EnumSource
     void wovenLibraryObjectsAndReplayedCalls_openAndContinue(Program.Way way) throws Exception {
-        unpack("a733de17");
+        unpack("a733de17", folder);
         Program program = new Program(way, folder, "earlier");
 
         assertThat(program.run("Earlier", "continue"))
@@ -45,13 +45,13 @@ class EarlierStoresTest {
     @ParameterizedTest
     @EnumSource
     void serializedFormsOfLibraryObjects_openAndContinue(Program.Way way) throws Exception {
-        unpack("965233e2");
+        unpack("965233e2", folder);
 
         assertThat(new Program(way, folder, "libraries", "dependency").run("Libraries", "3", "4", "exit"))
                 .containsExactly("checked 4");
     }
 
-    private void unpack(String release) throws IOException {
+    static void unpack(String release, Path folder) throws IOException {
         try (FileSystem fixture = FileSystems.newFileSystem(Path.of("src/test/resources", release + ".zip"))) {
             Path store = Files.createDirectory(folder.resolve("reknit-store"));
             for (Path each : Program.files(fixture.getPath("/"))) {

@@ -5,6 +5,8 @@ import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.ByteOutput;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +21,16 @@ public final class ClassTable extends DescriptorTable {
     /** The types that recovery may instantiate; null for any. */
     private volatile @Nullable StateTypes types;
 
+    /** The classes for which {@link #isExcluded} has returned true. */
+    private volatile List<Serializer> excluded = List.of();
+
     /** Creates an empty table. */
     public ClassTable() {}
 
     /** Sets the types that recovery may instantiate. Objects of other types must not be written. */
     public void allow(StateTypes readable) {
         types = readable;
+        excluded = List.of();
     }
 
     @Nullable
@@ -46,6 +52,19 @@ public final class ClassTable extends DescriptorTable {
                 || readable == null
                 || serializer instanceof UnknownSerializer
                 || readable.find(serializer.descriptor()) != null;
+    }
+
+    /** The opposite of {@link #isReadable}, for a class whose objects are saved in another way. Caches the result. */
+    boolean isExcluded(Serializer serializer) {
+        List<Serializer> known = excluded;
+        if (known.contains(serializer)) {
+            return true;
+        }
+        if (isReadable(serializer)) {
+            return false;
+        }
+        excluded = Stream.concat(known.stream(), Stream.of(serializer)).toList();
+        return true;
     }
 
     int number(Serializer serializer) {

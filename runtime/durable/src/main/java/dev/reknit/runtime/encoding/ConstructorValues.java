@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
@@ -13,6 +14,7 @@ import dev.reknit.runtime.encoding.types.ComparatorConstants;
 import dev.reknit.runtime.encoding.types.EnumSerializer;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
@@ -38,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * Saves the comparators and clocks that a constructor sets and that have no data of their own, such as lambdas, by the
  * name of their field. Recovery takes them from the constructed durable object, or runs the field's initializer, which
  * the weaver has copied into a static method. Any other such comparator is saved by the name of a
- * {@linkplain ComparatorConstants constant}. Thread-safe.
+ * {@linkplain ComparatorConstants constant}. The same applies to an object of an unwoven class that the
+ * allowlist excludes, unless it is a comparator with mutable state. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -48,6 +51,12 @@ public final class ConstructorValues {
      * prefix.
      */
     private static final String INITIAL = "reknit$initial$";
+
+    /**
+     * The first index in a field that holds a comparator or clock of an unwoven class. Such indexes count all comparators
+     * and clocks, so they do not depend on which of them are woven or allowed. Lower ones count the unsaveable ones.
+     */
+    private static final int AMONG_ALL = 1 << 16;
 
     private static final Shape SHAPE = Shape.parse(
             Descriptor.CONSTRUCTOR_VALUE + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I");
@@ -103,14 +112,18 @@ public final class ConstructorValues {
 
     /** Names the comparators and clocks in a value that a constructor is about to assign to a saved field. */
     public static void assigned(@Nullable Object value, Class<?> owner, String field) {
-        List<Object> found = within(value);
-        for (int i = 0; i < found.size(); i++) {
-            NAMED_FIELDS.get(owner).add(field);
-            add(
-                    found.get(i),
-                    new Origin(
-                            new Name(owner.getName(), field, i),
-                            INITIALIZERS.get(owner).containsKey(field)));
+        NAMED_FIELDS.get(owner).add(field);
+        List<Object> found = all(value);
+        int index = found.stream().anyMatch(ConstructorValues::isUnwoven) ? AMONG_ALL : 0;
+        for (Object each : found) {
+            boolean isUnsaveable = isUnsaveable(each);
+            if (isUnsaveable || (isUnwoven(each) && hasNothingToSave(each))) {
+                Name name = new Name(owner.getName(), field, index);
+                add(each, new Origin(name, INITIALIZERS.get(owner).containsKey(field)));
+            }
+            if (isUnsaveable || index >= AMONG_ALL) {
+                index++;
+            }
         }
     }
 
@@ -124,17 +137,54 @@ public final class ConstructorValues {
                         : Stream.concat(known.stream(), added.stream()).toList());
     }
 
+    /** Returns the comparators and clocks in a value by their indexes, with any index that a store may have. */
+    private static Map<Integer, Object> indexed(@Nullable Object value, StateTypes types) {
+        Map<Integer, Object> indexed = new HashMap<>();
+        List<Object> all = all(value);
+        for (int i = 0; i < all.size(); i++) {
+            indexed.put(AMONG_ALL + i, all.get(i));
+            if (!wrapsAnother(all.get(i))) {
+                indexed.put(i, all.get(i)); // The class may have been unsaveable when the name was written.
+            }
+        }
+        Predicate<Object> isExcluded =
+                each -> isUnwoven(each) && types.named(each.getClass().getName()) == null;
+        List<Object> unsaveable = within(value, isExcluded).stream()
+                .filter(each -> isUnsaveable(each) || isExcluded.test(each))
+                .toList();
+        for (int i = 0; i < unsaveable.size(); i++) {
+            indexed.put(i, unsaveable.get(i));
+        }
+        return indexed;
+    }
+
+    /** Returns whether a comparator has a field for another one, which a stored name may stand for instead. */
+    private static boolean wrapsAnother(Object value) {
+        return FieldsSerializer.levels(value.getClass()).stream()
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .anyMatch(each ->
+                        !Modifier.isStatic(each.getModifiers()) && Comparator.class.isAssignableFrom(each.getType()));
+    }
+
+    private static List<Object> all(@Nullable Object value) {
+        return within(value, each -> false);
+    }
+
     /**
-     * Finds the comparators and clocks in a value. Searches fields and wrappers, but not the elements of the JDK's
-     * collections.
+     * Finds the comparators and clocks in a value, except the saveable ones of the JDK and the supported libraries.
+     * Searches fields and wrappers, but not the elements of the JDK's collections.
+     *
+     * @param isOpaque tests whether to skip the contents of a comparator or clock
      */
-    private static List<Object> within(@Nullable Object value) {
+    private static List<Object> within(@Nullable Object value, Predicate<Object> isOpaque) {
         List<Object> found = new ArrayList<>(1);
         StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
         to.unsaveable(each -> {
-            if (isNameable(each) && found.stream().noneMatch(known -> known == each)) {
+            boolean counts = isUnsaveable(each) ? isNameable(each) : !LibraryTypes.isKnown(each.getClass());
+            if (counts && found.stream().noneMatch(known -> known == each)) {
                 found.add(each);
             }
+            return counts && isOpaque.test(each);
         });
         UndoLog paused = UndoLog.pause();
         try {
@@ -144,8 +194,7 @@ public final class ConstructorValues {
                 Serializer serializer = Serializers.of(next);
                 if (serializer instanceof ElementsSerializer || serializer instanceof EntriesSerializer) {
                     serializer.writeFields(next, 0, to);
-                } else if (!next.getClass().isArray()
-                        && !(serializer instanceof SaveableSerializer woven && woven.owns())) {
+                } else if (!next.getClass().isArray() && !isDurable(serializer)) {
                     serializer.write(next, to);
                 }
             }
@@ -155,6 +204,48 @@ public final class ConstructorValues {
             UndoLog.resume(paused);
         }
         return found;
+    }
+
+    /** Returns whether a value is a clock, or leads to no mutable object that a name would fail to save. */
+    private static boolean hasNothingToSave(Object value) {
+        if (value instanceof InstantSource) {
+            return true;
+        }
+        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
+        to.unsaveable(each -> false);
+        UndoLog paused = UndoLog.pause();
+        try {
+            to.putObject(value);
+            while (!to.queue().isEmpty()) {
+                Object next = to.queue().take();
+                Serializer serializer = Serializers.of(next);
+                if (!isDurable(serializer)) {
+                    if (!serializer.descriptor().isFixed()) {
+                        return false;
+                    }
+                    serializer.write(next, to);
+                }
+            }
+            return true;
+        } catch (RuntimeException unsaveable) {
+            return false;
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    private static boolean isDurable(Serializer serializer) {
+        return serializer instanceof SaveableSerializer woven && woven.owns();
+    }
+
+    private static boolean isUnwoven(Object value) {
+        return LibraryTypes.isUnwoven(Serializers.of(value.getClass()));
+    }
+
+    /** Returns whether a value that {@link StateWriter#unsaveable} reports has no serializer. */
+    private static boolean isUnsaveable(Object value) {
+        Serializer serializer = Serializers.of(value.getClass());
+        return serializer instanceof RefusedSerializer || !serializer.isComparatorOrClock;
     }
 
     private static boolean isNameable(Object value) {
@@ -194,6 +285,11 @@ public final class ConstructorValues {
                 && putNamed(wrapper, to);
     }
 
+    /** Writes a value whose class the allowlist excludes by its name. Returns false if it has none, or has state. */
+    static boolean putExcluded(Object value, StateWriter to) {
+        return (isNamed(value) || hasNothingToSave(value)) && putNamed(value, to);
+    }
+
     private static boolean putNamed(Object value, StateWriter to) {
         if (name(value, to) == null) {
             Name constant = value instanceof Comparator ? ComparatorConstants.find(value, to.types()) : null;
@@ -225,13 +321,17 @@ public final class ConstructorValues {
 
     /** Returns the named values in the fields of a durable object, before recovery overwrites those fields. */
     @Internal
-    public static Map<Name, Object> of(Object root) {
+    public static Map<Name, Object> of(Object root, StateTypes types) {
         Map<Name, Object> values = new HashMap<>();
         for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
             for (Field field : Saveable.class.isAssignableFrom(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
                 if (NAMED_FIELDS.get(level).contains(field.getName())) {
-                    within(Instances.get(field, root))
+                    Map<Integer, Object> indexed = indexed(Instances.get(field, root), types);
+                    // The index at the time of the assignment comes first, since the constructor may have added more.
+                    indexed.values()
                             .forEach(value -> origins(value).forEach(each -> add(each.name, value, field, values)));
+                    indexed.forEach((index, value) ->
+                            add(new Name(level.getName(), field.getName(), index), value, field, values));
                 }
             }
         }
@@ -289,9 +389,9 @@ public final class ConstructorValues {
                 return constructed;
             }
             if (INITIALIZERS.get(level).containsKey(each.getName())) {
-                List<Object> found = within(evaluate(level, each.getName()));
-                if (name.index >= 0 && name.index < found.size()) {
-                    return found.get(name.index);
+                constructed = indexed(evaluate(level, each.getName()), types).get(name.index);
+                if (constructed != null) {
+                    return constructed;
                 }
             }
         }

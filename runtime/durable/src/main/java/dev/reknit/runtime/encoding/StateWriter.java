@@ -1,20 +1,21 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteOutput;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.CallNumbers;
-import dev.reknit.runtime.encoding.types.FieldsSerializer;
-import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.ConstantSerializer;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Numbers;
 import dev.reknit.runtime.encoding.types.ObjectQueue;
 import dev.reknit.runtime.encoding.types.ReferencePath;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.internal.Internal;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ public class StateWriter extends ByteOutput {
     private final Numbers numbers;
     private final ObjectQueue queue = new ObjectQueue();
     private @Nullable ReferencePath trace;
-    private @Nullable Consumer<Object> unsaveable;
+    private @Nullable Predicate<Object> unsaveable;
     private boolean given;
 
     /** The class of the last serializer lookup, whose result is {@link #serializer}. */
@@ -55,8 +56,19 @@ public class StateWriter extends ByteOutput {
         } else if (value instanceof Integer number) {
             putTagged(Tag.INT, (long) number << 1 ^ number >> 31);
         } else {
-            formOf(value.getClass()).put(value, this);
+            Serializer form = formOf(value.getClass());
+            if (!form.isComparatorOrClock || !putByName(value, form)) {
+                form.put(value, this);
+            }
         }
+    }
+
+    /** Writes a comparator or clock by the name of a field, if recovery could not instantiate its class. */
+    private boolean putByName(Object value, Serializer form) {
+        if (unsaveable != null) {
+            return !(form instanceof RefusedSerializer) && unsaveable.test(value);
+        }
+        return LibraryTypes.isUnwoven(form) && classes.isExcluded(form) && ConstructorValues.putExcluded(value, this);
     }
 
     /**
@@ -130,7 +142,8 @@ public class StateWriter extends ByteOutput {
     @Internal
     public int classOf(Serializer serializer) {
         if (!classes.isReadable(serializer)) {
-            if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
+            if (LibraryTypes.isUnwoven(
+                    serializer instanceof ConstantSerializer ? Serializers.of(serializer.type()) : serializer)) {
                 throw refusal(
                         "a " + serializer.type().getTypeName()
                                 + ", which is not woven, and which no declared type of the state leads to: declare a field as that class or as one of its supertypes outside the JDK, or provide a StateCodec for it");
@@ -142,8 +155,11 @@ public class StateWriter extends ByteOutput {
         return classes.number(serializer);
     }
 
-    /** Passes values without a serializer to a consumer, instead of rejecting them. */
-    void unsaveable(Consumer<Object> to) {
+    /**
+     * Passes values without a serializer to a visitor, instead of rejecting them. The visitor also receives the other
+     * comparators and clocks from outside the JDK, and returns whether to skip their contents.
+     */
+    void unsaveable(Predicate<Object> to) {
         unsaveable = to;
     }
 
@@ -153,7 +169,7 @@ public class StateWriter extends ByteOutput {
 
     boolean takesUnsaveable(Object value) {
         if (unsaveable != null) {
-            unsaveable.accept(value);
+            boolean unused = unsaveable.test(value);
         }
         return unsaveable != null;
     }

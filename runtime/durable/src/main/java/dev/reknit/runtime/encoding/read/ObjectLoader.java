@@ -169,7 +169,7 @@ public final class ObjectLoader implements ReadContext {
         types.admit(stored.classes());
         for (StoredClass each : stored.classes()) {
             if (each.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
-                constructed = ConstructorValues.of(durable);
+                constructed = ConstructorValues.of(durable, types);
             }
         }
     }

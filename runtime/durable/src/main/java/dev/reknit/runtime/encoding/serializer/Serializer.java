@@ -7,6 +7,8 @@ import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.Tag;
 import java.lang.reflect.Field;
+import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,9 @@ public abstract class Serializer {
     /** A number that identifies this serializer within the process. */
     public final int id = IDS.getAndIncrement();
 
+    /** Whether the class is a comparator or clock from outside the JDK, which may be saved by the name of a field. */
+    public final boolean isComparatorOrClock;
+
     private final Class<?> type;
     private final List<Shape> shapes;
     private final Descriptor descriptor;
@@ -34,6 +39,8 @@ public abstract class Serializer {
      * @param shapes the shapes, including their former names
      */
     public Serializer(Class<?> type, List<Shape> shapes, Descriptor descriptor) {
+        this.isComparatorOrClock = type.getClassLoader() != null
+                && (Comparator.class.isAssignableFrom(type) || InstantSource.class.isAssignableFrom(type));
         this.type = type;
         this.shapes = shapes;
         this.descriptor = descriptor;

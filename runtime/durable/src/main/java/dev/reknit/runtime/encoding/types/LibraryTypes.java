@@ -102,6 +102,11 @@ public final class LibraryTypes {
         }
     }
 
+    /** Returns whether a serializer saves the objects of an unwoven class, by their fields or their serialized form. */
+    public static boolean isUnwoven(Serializer serializer) {
+        return serializer instanceof FieldsSerializer || serializer instanceof FormSerializer;
+    }
+
     /** Returns whether an inner class shows the contents of its outer object, rather than being data of its own. */
     private static boolean isView(Class<?> inner) {
         return isKnown(inner)
