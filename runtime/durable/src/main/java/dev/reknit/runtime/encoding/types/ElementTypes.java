@@ -55,7 +55,10 @@ public final class ElementTypes {
 
     @SuppressWarnings("unchecked") // The element types are checked here.
     private @Nullable Object contents(ResolvedType declared, @Nullable Object value) {
-        List<ResolvedType> arguments = declared.arguments();
+        if (declared.arguments().isEmpty()) {
+            return value;
+        }
+        List<ResolvedType> arguments = declared.argumentsAs(container(value));
         try {
             if (value instanceof Map<?, ?> map && arguments.size() == 2) {
                 return entries(arguments.get(0), arguments.get(1), (Map<@Nullable Object, @Nullable Object>) map);
@@ -73,6 +76,20 @@ public final class ElementTypes {
         } catch (UnsupportedOperationException view) {
             throw unchangeable(variable);
         }
+    }
+
+    /** Returns the JDK type whose type arguments describe the contents of a value; {@code Void} if there is none. */
+    static Class<?> container(@Nullable Object value) {
+        if (value instanceof Map) {
+            return Map.class;
+        } else if (value instanceof Collection) {
+            return Iterable.class;
+        } else if (value instanceof Object[]) {
+            return Object[].class;
+        } else if (value instanceof AtomicReference) {
+            return AtomicReference.class;
+        }
+        return value instanceof Optional ? Optional.class : Void.class;
     }
 
     private Object entries(ResolvedType key, ResolvedType value, Map<@Nullable Object, @Nullable Object> map) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,34 @@ public record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
         return arguments.isEmpty()
                 ? raw.getName()
                 : arguments.stream().map(ResolvedType::text).collect(Collectors.joining(",", raw.getName() + '<', ">"));
+    }
+
+    /**
+     * Returns the type arguments that this type passes to a generic JDK container, such as the key and value types of
+     * {@code Map}. The list is empty if this type has no arguments, is no subtype of the container, or extends it raw.
+     */
+    public List<ResolvedType> argumentsAs(Class<?> container) {
+        return arguments.isEmpty() ? arguments : passedTo(container);
+    }
+
+    private List<ResolvedType> passedTo(Class<?> container) {
+        if (!container.isAssignableFrom(raw)) {
+            return List.of();
+        }
+        if (raw.getClassLoader() == null) {
+            return arguments; // The JDK's generic containers pass their parameters on unchanged.
+        }
+        Map<Type, ResolvedType> bound = new HashMap<>();
+        bindOwn(bound);
+        try {
+            return Stream.concat(Stream.ofNullable(raw.getGenericSuperclass()), Stream.of(raw.getGenericInterfaces()))
+                    .map(each -> of(each, bound).passedTo(container))
+                    .filter(each -> !each.isEmpty())
+                    .findFirst()
+                    .orElse(List.of());
+        } catch (TypeNotPresentException missing) {
+            return List.of();
+        }
     }
 
     /**

@@ -132,12 +132,14 @@ public final class TypeArguments {
     }
 
     private void addParts(ResolvedType type, Object value, Queue<Declared> ahead) throws IllegalAccessException {
-        List<ResolvedType> arguments = type.arguments();
+        List<ResolvedType> arguments = type.argumentsAs(ElementTypes.container(value));
         if (!isOfPlatform(type.raw())) {
             Map<Type, ResolvedType> bound = type.variablesOf(value.getClass());
             for (Field each : GENERIC.get(value.getClass())) {
                 add(ResolvedType.of(each.getGenericType(), bound), each.get(value), ahead);
             }
+        } else if (arguments.isEmpty()) {
+            return; // The declared type, such as Supplier, says nothing about the contents.
         } else if (value instanceof Map<?, ?> map && arguments.size() == 2) {
             addSome(arguments.get(0), map.keySet(), ahead);
             addSome(arguments.get(1), map.values(), ahead);
