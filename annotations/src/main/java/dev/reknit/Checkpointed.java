@@ -129,9 +129,9 @@ public @interface Checkpointed {
      * }</pre>
      *
      * <p>A collection or another mutable object is filled with its saved contents, and the attribute applies to its
-     * final fields, too. If its class, length, capacity or order differs from the saved one's, it is replaced. Lock
-     * objects and injected beans are not state, and lambdas and custom clocks are saved by name, so they stay as
-     * constructed.
+     * final fields, too. The code decides the class, capacity and order of a collection. Only an object that cannot take
+     * the contents is replaced, with a warning. Lock objects and injected beans are not state, and lambdas and custom
+     * clocks are saved by name, so they stay as constructed.
      *
      * <p>By default, a final field keeps the value that the constructor has assigned, unless that value comes from a
      * clock or a random source. A mutable object in it is still filled.

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class RefactoringTest {
     private static final String RECOVER_FINALS = "@Checkpointed(recoverFinals = true)";
+    private static final String REPLACED = "RECOVERY_FINAL_OBJECT_REPLACED";
 
     @TempDir
     Path folder;
@@ -40,7 +41,8 @@ class RefactoringTest {
         Program second = Program.release(way, folder, "refactoring", 2).loggingErrors();
         run(second, 2);
         expectRefactored();
-        expectSavedCollections();
+        expectFilledCollections();
+        expectReplaced(second);
         expectOverwrittenStatics(second);
         expectAdvice();
 
@@ -66,11 +68,32 @@ class RefactoringTest {
         expect("transfer", "[] [27, 15, 17]");
     }
 
-    private void expectSavedCollections() {
-        expect("kinds", "[[9, 1, 8, 2], [9, 1, 8, 2], 5, 5, [1, 2, 8, 9], [9, 8, 2, 1], [1, 8, 2, 9], [2], true]");
+    private void expectFilledCollections() {
+        expect("kinds", "[[1, 2, 8, 9], [1, 2, 8, 9], 5, 16, [9, 8, 2, 1], [1, 2, 8, 9], [1, 9, 8, 2], [2], true]");
+        expect(
+                "unchanged",
+                "[[2, 1], [2, 1], [2, 1], [2, 1], Page[number=1, lines=[1, 2]], Optional[[1, 2]], [1, 2], [2]]"
+                        + " [1, 2] [2, 2]");
+        expect("exchanged", "[[1, 2]] [2, 1] true true");
+        expect("holder", "[1, 2]");
+        expect("constants", "{x={1=1, 2=1}} [MONDAY]");
         expect("constructedKinds", "[1, 2, 8, 9]");
         expect("retyped", "[8, 9] [9, 8]");
         expect("locks", "true true saved 2");
+    }
+
+    /** These objects cannot take the saved contents, or the saved state has null or a shared object for them. */
+    private void expectReplaced(Program program) throws IOException {
+        softly.assertThat(program.log().lines().filter(each -> each.contains(REPLACED)))
+                .map(each -> each.replaceAll(".* field=com.acme.(\\S+) .*", "$1"))
+                .containsExactlyInAnyOrder(
+                        "Invoice.slots",
+                        "Invoice.absent",
+                        "Invoice.same",
+                        "Invoice.other",
+                        "Kinds.linked",
+                        "Kinds.counts",
+                        "Swapped.basket");
     }
 
     private void expectOverwrittenStatics(Program program) throws IOException {
@@ -98,6 +121,7 @@ class RefactoringTest {
     private void expectFixed() {
         expectInvoice(3, "[n1, n2, n3]", "[xx, xxx, xxxx]");
         expect("narrowed", "A 2");
+        expect("exchanged", "[[1, 2, 3]] [3, 2, 1] true true");
         expect("singletons", "3 [n1, n2, n3] 1");
         expect("constructedKinds", "[1, 2, 3, 7, 8, 9]");
         expect("number", "101 2");
@@ -133,6 +157,8 @@ class RefactoringTest {
     private void expectNoWarning(Program program) throws IOException {
         softly.assertThat(program.log().lines())
                 .filteredOn(each -> !each.contains("STATE_TRANSIENT_UNSET class=com.acme.Lobby"))
+                .filteredOn(
+                        each -> !each.matches(".*" + REPLACED + ".* field=com.acme.(Invoice|Kinds|Swapped|Seats)\\..*"))
                 .noneMatch(each -> each.contains("WARN"));
     }
 

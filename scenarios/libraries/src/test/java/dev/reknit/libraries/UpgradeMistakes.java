@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** The changes of a class that recovery reports, with their remedies. */
 final class UpgradeMistakes {
     private static final String RECOVER_FINALS = "recoverFinals = true";
+    private static final String DISCARDS = Edits.accepted("RECOVERY_FINAL_OBJECT_REPLACED");
     private static final String SUBCLASSES =
             "final Data data = new %s(); Object show() { return data.show(); } void step() { data.step(); } @Checkpointed(name = \"Self\") static class Data { "
                     + STEP + "} static class First extends Data { } %s static class Second extends Data { }";
@@ -174,7 +175,7 @@ final class UpgradeMistakes {
                             "Create that type in the constructor|recoverFinals",
                             "2",
                             durable(REPLACED.formatted("Cell")),
-                            durable(RECOVER_FINALS, REPLACED.formatted("Other"))),
+                            durable(RECOVER_FINALS, REPLACED.formatted("Other") + DISCARDS)),
                     afterUpgrade(
                             "Flat",
                             durable(FLAT.formatted(
@@ -195,7 +196,7 @@ final class UpgradeMistakes {
                             "Let the constructor set both to the same",
                             "2",
                             durable(ALIASED.formatted("a")),
-                            durable(RECOVER_FINALS, ALIASED.formatted("new Cell()"))),
+                            durable(RECOVER_FINALS, ALIASED.formatted("new Cell()") + DISCARDS)),
                     afterUpgrade(
                             "Fixed",
                             durable(FIXED.formatted("final List<Cell> cells = List.of(new Cell());")),
@@ -205,7 +206,8 @@ final class UpgradeMistakes {
                             durable(FIXED.formatted("List<Cell> cells = List.of(new Cell(), new Cell());")),
                             durable(
                                     RECOVER_FINALS,
-                                    FIXED.formatted("final List<Cell> cells = List.of(new Cell(), new Cell());"))),
+                                    FIXED.formatted("final List<Cell> cells = List.of(new Cell(), new Cell());")
+                                            + DISCARDS)),
                     afterUpgrade(
                             "Reshaped",
                             durable(RESHAPED.formatted("static class Part { int a; } Part part = new Part();")),

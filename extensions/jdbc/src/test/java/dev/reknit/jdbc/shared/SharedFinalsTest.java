@@ -47,7 +47,10 @@ public class SharedFinalsTest {
         try (SharedNode fresh = new SharedNode(database)) {
             for (SharedNode each : new SharedNode[] {one, other, fresh}) {
                 assertThat(invoice(each).describe()).isEqualTo(expected);
-                assertThat(each.warnings()).isEmpty();
+                // The length of that array differs in each construction.
+                assertThat(each.warnings())
+                        .isEqualTo(each.events.withCode(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED))
+                        .allMatch(event -> event.toString().contains("Invoice.counts"));
             }
         }
     }

@@ -76,7 +76,12 @@ public final class GraphDecoding {
         return differing.isEmpty() ? List.of() : differing.stream().distinct().toList();
     }
 
-    /** Returns the static fields, as {@code Class.field}, that hold an object which {@link #fill} has overwritten. */
+    /** Returns the final fields, as {@code Class.field}, whose mutable object {@link #fill} could not fill in place. */
+    public List<String> replacedFinalFields() {
+        return loader.replaced();
+    }
+
+    /** Returns the static fields, as {@code Class.field}, that hold an object which {@link #fill} has changed. */
     public List<String> overwrittenStatics() {
         return loader.overwrittenStatics();
     }

@@ -124,6 +124,12 @@ public enum StoreCode implements Condition {
             "final fields keep constructor values instead of saved values",
             "object fields",
             "set @Checkpointed(recoverFinals = true) to recover the saved values, or mark the fields @Ephemeral"),
+    RECOVERY_FINAL_OBJECT_REPLACED(
+            WARN,
+            "final object replaced, its views and listeners are stale",
+            "object field",
+            "let the constructor create an object that can take the saved contents, or make the field not final and bind views and"
+                    + " listeners in an @AfterRecovery method"),
     RECOVERY_STATIC_OVERWRITTEN(
             WARN,
             "recovery has overwritten an object that a static field holds",

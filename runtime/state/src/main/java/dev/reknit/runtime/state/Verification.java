@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -176,6 +177,12 @@ public final class Verification {
     /** Returns whether the object that a constructor has assigned to a final field has the saved contents. */
     public static boolean isSame(Object constructed, Object saved) {
         return constructed == saved || CopyComparison.of(copy(constructed), copy(saved), false) == null;
+    }
+
+    /** Copies an object, and returns a test for whether its contents differ from that copy. */
+    public static BooleanSupplier watch(Object object) {
+        DeepCopy before = copy(object);
+        return () -> CopyComparison.of(copy(object), before, false) != null;
     }
 
     /** Creates the error for a recovery after which final fields, named as {@code Class.field}, lack their values. */

@@ -285,11 +285,8 @@ public final class Recovery implements ReplayListener {
         reportCollapsed(decoding.collapsed());
         reportUnknown(decoding.unknownFields());
         reportFinal(decoding.differingFinalFields());
-        for (String field : decoding.overwrittenStatics()) {
-            if (object.store().isFirst(List.of(StoreCode.RECOVERY_STATIC_OVERWRITTEN, field))) {
-                object.store().report(StoreCode.RECOVERY_STATIC_OVERWRITTEN, object, field);
-            }
-        }
+        reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, decoding.replacedFinalFields());
+        reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, decoding.overwrittenStatics());
         position = newest.position();
         isFilled = true;
         hash = newest.isAny() ? newest.hash() : baseHash;
@@ -341,6 +338,14 @@ public final class Recovery implements ReplayListener {
         }
         if (!fields.isEmpty() && store.isFirst(fields)) {
             store.report(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, object, String.join(", ", fields));
+        }
+    }
+
+    private void reportOnce(StoreCode code, List<String> fields) {
+        for (String field : fields) {
+            if (store.isFirst(List.of(code, field))) {
+                store.report(code, object, field);
+            }
         }
     }
 

@@ -491,6 +491,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
                 lock.refuse(REFUSED);
             }
             checkFinalFields(decoding.differingFinalFields());
+            for (String field : decoding.replacedFinalFields()) {
+                reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, List.of(field));
+            }
             stateBytes = state.length;
             // Retire the keeper only now: filling the parts of a retired keeper is reported as a lost write.
             parts.keeper().retire();
@@ -506,13 +509,18 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     private void checkFinalFields(List<String> differing) {
         finalFieldsDiffer = !differing.isEmpty();
-        if (finalFieldsDiffer
-                && !isClosed()
+        if (finalFieldsDiffer) {
+            reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, differing);
+        }
+    }
+
+    private void reportOnce(StoreCode code, List<String> fields) {
+        if (!isClosed()
                 && environment
                         .part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()))
                         .fields()
-                        .add(differing)) {
-            environment.publish(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER.at(store, this, String.join(", ", differing)));
+                        .add(fields)) {
+            environment.publish(code.at(store, this, String.join(", ", fields)));
         }
     }
 

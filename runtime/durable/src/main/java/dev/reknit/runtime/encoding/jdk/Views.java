@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * The serializers of views, such as {@link Collections#unmodifiableList}, which have no contents of their own. A view
  * is saved as a reference to its backing collection, so that it still reflects that collection after recovery.
  */
-final class Views extends Serializer {
+public final class Views extends Serializer {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
 
     private static final TreeMap<Object, Object> MAP = new TreeMap<>();

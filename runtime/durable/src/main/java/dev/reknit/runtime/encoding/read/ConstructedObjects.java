@@ -16,10 +16,14 @@ import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
-import java.lang.reflect.Array;
+import dev.reknit.runtime.state.Verification;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,17 +48,24 @@ final class ConstructedObjects {
     /** Null unless all final fields get their saved values. */
     private @Nullable RecoveredFinals recovered;
 
+    /** The durable object; null if none is filled. */
+    private @Nullable Object root;
+
+    /** The static fields whose objects are filled, each with a test for whether its object has changed since. */
+    private final Map<Field, BooleanSupplier> statics = new LinkedHashMap<>(0);
+
     ConstructedObjects(ObjectLoader graph) {
         this.graph = graph;
         stored = graph.stored();
         slots = stored.slots();
         reader = graph.reader;
-        fixed = new FixedParts(graph);
+        fixed = new FixedParts(graph, null);
         assigned = new AssignedFinals(graph, afterFinals);
     }
 
     /** Selects the rule for final fields that the class of a durable object declares. */
     void begin(Object root) {
+        this.root = root;
         Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
         boolean all = declared != null && declared.recoverFinals();
         recovered = all ? new RecoveredFinals(graph, fixed, afterFinals) : null;
@@ -76,6 +87,7 @@ final class ConstructedObjects {
             return;
         }
         FinalFields.checkStillWoven(serializer, type.descriptor);
+        watchIfStatic(number, there);
         if (Form.of(serializer.descriptor()) == Form.IMMUTABLE && type.descriptor.isFixed()) {
             if (fixed.leadsToChange(number)) {
                 fixed.refill(slot, there);
@@ -96,7 +108,7 @@ final class ConstructedObjects {
                 type.descriptor,
                 saved instanceof SaveableSerializer ? saved : null,
                 serializer);
-        if (!FinalFields.isSameKind(graph, slot, there, serializer, true)) {
+        if (!FinalFields.isSameKind(graph, slot, there, serializer)) {
             graph.outdated(); // Later changes must not build on the record of another kind of collection.
         }
         graph.bindGiven(slot, there);
@@ -108,6 +120,16 @@ final class ConstructedObjects {
         graph.loadLater(slot, place);
         if (serializer instanceof BuiltIn && type.descriptor.isFixed()) {
             fixed.refill(slot, there);
+        }
+    }
+
+    /** Copies an object that a static field holds before it is filled. */
+    private void watchIfStatic(long number, Object there) {
+        Field field = root == null || there == root || SaveableSerializer.isOwner(there)
+                ? null
+                : StaticFields.holding(there, root);
+        if (field != null && !statics.containsKey(field) && fixed.leadsToChange(number)) {
+            statics.put(field, Verification.watch(there));
         }
     }
 
@@ -139,6 +161,9 @@ final class ConstructedObjects {
         if (name.equals(Descriptor.AS_LIST)) {
             if (name.equals(today.descriptor().name()) && slots.objects[slot] == null) {
                 slots.objects[slot] = there;
+                if (recovered != null) {
+                    recovered.filled(there);
+                }
                 afterFinals.add(() -> replaceElements(slot, there));
             }
         } else if (type.descriptor.isFixed() && fixed.leadsToChange(slots.number(slot))) {
@@ -178,13 +203,36 @@ final class ConstructedObjects {
                 : Stream.concat(differing.stream(), ofObjects.stream()).toList();
     }
 
-    /** Returns whether filling an object can have changed it, or an object inside it. */
-    boolean hasContents(int slot, Object there) {
-        return there.getClass().isArray() ? Array.getLength(there) > 0 : fixed.leadsToChange(slots.number(slot));
+    /** Returns the static fields, as {@code Class.field}, that hold an object which filling has changed. */
+    List<String> overwrittenStatics() {
+        List<String> names = new ArrayList<>(0);
+        for (Map.Entry<Field, BooleanSupplier> each : statics.entrySet()) {
+            if (each.getValue().getAsBoolean()) {
+                names.add(each.getKey().getDeclaringClass().getName()
+                        + '.'
+                        + each.getKey().getName());
+            }
+        }
+        return names;
+    }
+
+    /** Returns the final fields, as {@code Class.field}, whose constructed mutable object has been discarded. */
+    List<String> replaced() {
+        return recovered == null ? List.of() : recovered.discarded();
+    }
+
+    /** Runs the actions that had to wait until all saved collections had their contents. */
+    void complete() {
+        if (recovered != null) {
+            recovered.complete();
+        }
     }
 
     /** Runs the actions that had to wait until all final fields were paired with saved objects. */
     void finish() {
+        if (recovered != null) {
+            recovered.pairIndirectly();
+        }
         while (!afterFinals.isEmpty()) {
             afterFinals.remove(afterFinals.size() - 1).run();
         }

@@ -25,33 +25,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the properties that a JDK collection receives at its creation with the saved ones: a comparator, a capacity
- * or length, fairness, access order. Filling the collection changes none of them. Used once.
+ * or length, fairness, access order. Filling the collection changes none of them. The collections within a comparator are
+ * not compared. Used once.
  */
 final class ConstructionParameters {
     private final ObjectLoader graph;
     private final StoredGraph stored;
     private final BitSet visited = new BitSet(0);
-    private final boolean ifUnknown;
 
-    private ConstructionParameters(ObjectLoader graph, boolean ifUnknown) {
-        this.ifUnknown = ifUnknown;
+    private ConstructionParameters(ObjectLoader graph) {
         this.graph = graph;
         this.stored = graph.stored();
     }
 
-    /**
-     * Returns whether a constructed collection of the saved class has the saved parameters.
-     *
-     * @param ifUnknown the result for a comparator that has mutable state or collections, which are not compared
-     */
-    static boolean areSaved(ObjectLoader graph, int slot, Object there, Serializer today, boolean ifUnknown) {
+    /** Returns whether a constructed collection of the saved class has the saved parameters. */
+    static boolean areSaved(ObjectLoader graph, int slot, Object there, Serializer today) {
         // The length of a bit set follows its contents. An enum collection stores a sample of its keys, whose type the
         // field declares.
         return there instanceof BitSet
                 || there instanceof EnumMap<?, ?>
                 || there instanceof EnumSet<?>
                 || !today.descriptor().equals(graph.stored().typeOf(slot).descriptor)
-                || new ConstructionParameters(graph, ifUnknown).hasSavedFields(slot, there, today);
+                || new ConstructionParameters(graph).hasSavedFields(slot, there, today);
     }
 
     private boolean hasSavedFields(int slot, Object there, Serializer today) {
@@ -85,7 +80,7 @@ final class ConstructionParameters {
             return value != null && isSaved(value, stored.slot(in.number()));
         }
         if (tag == Tag.VALUE && stored.stored(in.count()).descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
-            return true; // Only the name of a lambda is saved, so the code decides the order.
+            return value != null; // Only the name of a lambda is saved.
         }
         if (tag == Tag.NULL || value == null) {
             return tag == Tag.NULL && value == null;
@@ -111,9 +106,7 @@ final class ConstructionParameters {
         Descriptor saved = stored.typeOf(slot).descriptor;
         Serializer today = Serializers.of(value);
         return saved.equals(today.descriptor())
-                && (saved.isFixed() && saved.contents() == Contents.NONE
-                        ? hasSavedFields(slot, value, today)
-                        : ifUnknown);
+                && (saved.contents() != Contents.NONE || hasSavedFields(slot, value, today));
     }
 
     /** Advances over a value, and returns an input that has only that value. */

@@ -178,7 +178,7 @@ final class FinalFields {
      * Returns false for a JDK collection that differs from the saved one in more than its elements: in its class, or in
      * its {@link ConstructionParameters}.
      */
-    static boolean isSameKind(ObjectLoader graph, int slot, Object there, Serializer today, boolean ifUnknown) {
+    static boolean isSameKind(ObjectLoader graph, int slot, Object there, Serializer today) {
         Descriptor now = today.descriptor();
         if (now.kind() != Kind.BUILT_IN
                 || now.contents() == Contents.NONE
@@ -189,7 +189,7 @@ final class FinalFields {
         boolean hasParameters =
                 now.finals() > 0 && !now.fields().get(now.finals() - 1).name().equals("size");
         return now.name().equals(graph.stored().typeOf(slot).descriptor.name())
-                && (!hasParameters || ConstructionParameters.areSaved(graph, slot, there, today, ifUnknown));
+                && (!hasParameters || ConstructionParameters.areSaved(graph, slot, there, today));
     }
 
     /**

@@ -42,7 +42,18 @@ final class FixedParts {
     /** The slots from which no mutable object is reachable. */
     private final BitSet constant = new BitSet();
 
-    FixedParts(ObjectLoader graph) {
+    /** Null if each mutable part must be filled. */
+    private final @Nullable Pairing optional;
+
+    /** Receives the parts of an immutable object that is replaced, and therefore need not match the saved one. */
+    interface Pairing {
+        void paired(long saved, Object there);
+
+        void ambiguous();
+    }
+
+    FixedParts(ObjectLoader graph, @Nullable Pairing optional) {
+        this.optional = optional;
         this.graph = graph;
         this.stored = graph.stored();
     }
@@ -50,7 +61,7 @@ final class FixedParts {
     /**
      * Fills the parts of an object of the saved class, or of an equivalent collection.
      *
-     * @throws StateReadException if the pairing is ambiguous
+     * @throws StateReadException if the pairing is ambiguous, and not optional
      */
     void refill(int slot, Object there) {
         StoredClass type = stored.typeOf(slot);
@@ -132,7 +143,7 @@ final class FixedParts {
         }
     }
 
-    private static @Nullable Object get(RecordComponent component, Record from) {
+    static @Nullable Object get(RecordComponent component, Record from) {
         try {
             Method accessor = component.getAccessor();
             accessor.setAccessible(true);
@@ -164,6 +175,14 @@ final class FixedParts {
     private void pair(List<Long> saved, List<Object> there, Object holder) {
         for (int i = 0; i < saved.size(); i++) {
             if (!leadsToChange(saved.get(i))) {
+                continue;
+            }
+            if (optional != null) {
+                if (saved.size() == there.size()) {
+                    optional.paired(saved.get(i), there.get(i));
+                } else if (!there.isEmpty()) {
+                    optional.ambiguous();
+                }
                 continue;
             }
             if (saved.size() != there.size()) {

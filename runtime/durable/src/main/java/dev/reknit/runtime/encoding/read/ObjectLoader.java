@@ -457,6 +457,7 @@ public final class ObjectLoader implements ReadContext {
         converted |= libraryTables.rehash(collapsed::add);
         copies.forEach(CopiedComponent::complete);
         copies.clear();
+        finals.complete();
         eager.forEachBroken(given, collapsed::add);
         List<Object> recovered = new ArrayList<>();
         for (int i = 0; i < slots.count(); i++) {
@@ -698,15 +699,12 @@ public final class ObjectLoader implements ReadContext {
 
     /** See {@link GraphDecoding#overwrittenStatics}. */
     public List<String> overwrittenStatics() {
-        List<String> names = new ArrayList<>(0);
-        for (int slot = given.nextSetBit(0); slot >= 0 && root != null; slot = given.nextSetBit(slot + 1)) {
-            Object part = Objects.requireNonNull(slots.objects[slot]);
-            Field field = part == root || owners.get(slot) ? null : StaticFields.holding(part, root);
-            if (field != null && finals.hasContents(slot, part)) {
-                names.add(field.getDeclaringClass().getName() + '.' + field.getName());
-            }
-        }
-        return names;
+        return finals.overwrittenStatics();
+    }
+
+    /** See {@link GraphDecoding#replacedFinalFields}. */
+    public List<String> replaced() {
+        return finals.replaced();
     }
 
     /** Returns whether the objects are exactly as stored, so that the next encoding can build on the stored bytes. */

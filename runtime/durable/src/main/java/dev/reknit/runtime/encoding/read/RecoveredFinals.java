@@ -6,6 +6,7 @@ import dev.reknit.Key;
 import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
@@ -25,27 +26,31 @@ import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Verification;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link Checkpointed#recoverFinals}: gives each final field of a constructed object its saved value. Not
  * thread-safe.
  *
- * <p>A mutable object that the constructor has created is filled in place if that makes it equal to the saved one,
- * because the constructor may have bound a listener or a view to it. Every other value is replaced. Immutable objects
- * are never overwritten, since the application may share them.
+ * <p>A mutable object that the constructor has created is filled in place whenever it can take the saved contents,
+ * because the constructor may have bound a listener or a view to it. The code therefore decides the class, capacity and
+ * order of a collection. Every other value is replaced. Immutable objects are never overwritten, since the application
+ * may share them.
  */
 final class RecoveredFinals {
     private final ObjectLoader graph;
@@ -56,17 +61,192 @@ final class RecoveredFinals {
     /** The slots of the objects that will be assigned to final fields. */
     private final BitSet assigned = new BitSet(0);
 
-    /** The slots of the collections that their field cannot hold, whose elements move to the constructed one. */
-    private final BitSet converted = new BitSet(0);
-
     /** The constructed objects that already represent a saved one. */
     private final Set<Object> filled = Collections.newSetFromMap(new IdentityHashMap<>(4));
+
+    /** The assignments whose constructed object may be filled behind a view, or within an immutable object. */
+    private final Deque<Assignment> unpaired = new ArrayDeque<>();
+
+    /** The assignments that have replaced a record whose constructor copies a filled component. */
+    private final List<Assignment> copying = new ArrayList<>(0);
+
+    private final ConstructedCollections collections;
+    private final Set<String> discarded = new TreeSet<>();
 
     RecoveredFinals(ObjectLoader graph, FixedParts fixed, List<Runnable> afterFinals) {
         this.graph = graph;
         this.stored = graph.stored();
         this.fixed = fixed;
         this.afterFinals = afterFinals;
+        this.collections = new ConstructedCollections(graph, filled);
+    }
+
+    /** The assignment of a saved object to a final field. */
+    private final class Assignment implements Runnable, FixedParts.Pairing {
+        private final Field field;
+        private final Object holder;
+        private final long number;
+        private final @Nullable Object constructed;
+        private boolean isKept;
+        private boolean hasFilledParts;
+
+        Assignment(Field field, Object holder, long number) {
+            this.field = field;
+            this.holder = holder;
+            this.number = number;
+            this.constructed = Instances.get(field, holder);
+        }
+
+        void pair() {
+            int slot = stored.slot(number);
+            if (constructed != null && constructed != stored.slots().objects[slot]) {
+                isKept = fillBehindViews(slot, constructed);
+                if (!isKept) {
+                    fillParts(slot, constructed, this);
+                }
+            }
+        }
+
+        @Override
+        public void paired(long saved, Object there) {
+            int slot = stored.slot(saved);
+            if (SaveableSerializer.isInjected(there)) {
+                return;
+            }
+            if (canFill(slot, there)) {
+                graph.refill(saved, there);
+                hasFilledParts = true;
+            } else if (!fillBehindViews(slot, there)) {
+                fillParts(slot, there, this);
+                discard(field, there);
+            }
+        }
+
+        @Override
+        public void ambiguous() {
+            discarded.add(name(field));
+        }
+
+        @Override
+        public void run() {
+            if (!isKept) {
+                replace(field, holder, graph.object(number));
+                if (hasFilledParts && hasCopied(constructed, graph.object(number))) {
+                    copying.add(this);
+                }
+            }
+        }
+
+        /** Puts the constructed record back if it equals the saved one, since only it holds the filled objects. */
+        void keepIfEqual() {
+            if (constructed != null && Verification.isSame(constructed, graph.object(number))) {
+                set(field, holder, constructed);
+                graph.outdated();
+            } else {
+                discarded.add(name(field));
+            }
+        }
+    }
+
+    /** Fills the constructed objects that no final field holds directly. Call it before any field is assigned. */
+    void pairIndirectly() {
+        while (!unpaired.isEmpty()) {
+            unpaired.remove().pair();
+        }
+    }
+
+    /** Fills a collection around which the code has added, removed or exchanged a view. Returns false if it cannot. */
+    private boolean fillBehindViews(int slot, Object there) {
+        int saved = collections.backing(slot);
+        Object backing = ConstructedCollections.backing(there);
+        if ((saved == slot && backing == there) || !canFill(saved, backing)) {
+            return false;
+        }
+        graph.refill(stored.slots().number(saved), backing);
+        graph.outdated(); // No checkpoint has the constructed view.
+        return true;
+    }
+
+    /** Fills the mutable objects within an immutable one, so that its replacement holds the same objects. */
+    private void fillParts(int saved, Object constructed, Assignment assignment) {
+        int slot = collections.backing(saved);
+        Object there = ConstructedCollections.backing(constructed);
+        StoredClass type = stored.typeOf(slot);
+        if (type.descriptor.isFixed()
+                && type.descriptor.kind() != Kind.OBJECT
+                && stored.slots().objects[slot] == null
+                && fixed.leadsToChange(stored.slots().number(slot))) {
+            Serializer today = graph.formNow(slot, there);
+            if ((today == graph.serializer(type) && today.shown(there) == null)
+                    || (today instanceof ImmutableCollectionSerializers
+                            && today.descriptor().contents() == type.descriptor.contents())) {
+                new FixedParts(graph, assignment).refill(slot, there);
+            }
+        }
+    }
+
+    /** Returns whether a recovered record holds another object where the constructed one holds a filled object. */
+    private boolean hasCopied(@Nullable Object constructed, @Nullable Object recovered) {
+        if (!(constructed instanceof Record) || recovered == null || recovered.getClass() != constructed.getClass()) {
+            return false;
+        }
+        for (RecordComponent each : constructed.getClass().getRecordComponents()) {
+            Object part = FixedParts.get(each, (Record) constructed);
+            Object now = FixedParts.get(each, (Record) recovered);
+            if (part != now && (filled.contains(part) || hasCopied(part, now))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Performs the steps that need the contents of the recovered objects. */
+    void complete() {
+        collections.copyContents();
+        copying.forEach(Assignment::keepIfEqual);
+        copying.clear();
+    }
+
+    /** Returns the fields, as {@code Class.field}, that have lost a mutable object which the constructor created. */
+    List<String> discarded() {
+        return List.copyOf(discarded);
+    }
+
+    private void discard(Field field, Object constructed) {
+        if (isMutable(constructed, Collections.newSetFromMap(new IdentityHashMap<>(1)))) {
+            discarded.add(name(field));
+        }
+    }
+
+    /** Returns whether an object is mutable state, or has final fields that lead to such state which is not filled. */
+    private boolean isMutable(Object constructed, Set<Object> seen) {
+        Object there = ConstructedCollections.backing(constructed);
+        Serializer serializer = Serializers.of(there.getClass());
+        Descriptor type = serializer.descriptor();
+        // An object that is read through a proxy is replaced by every recovery, also without the attribute.
+        if (type.kind().inline
+                || Form.isEager(type)
+                || serializer instanceof RefusedSerializer
+                || SaveableSerializer.isOwner(there)
+                || SaveableSerializer.isInjected(there)
+                || !seen.add(there)) {
+            return false;
+        }
+        if (!type.isFixed() || serializer.shown(there) != null) {
+            return !there.getClass().isArray() || Array.getLength(there) > 0;
+        }
+        boolean hasFields = serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer;
+        for (int i = 0; hasFields && type.kind() == Kind.OBJECT && i < type.finals(); i++) {
+            Object part = Instances.get(serializer.field(i), there);
+            if (part != null && !filled.contains(part) && isMutable(part, seen)) {
+                return ConstantSerializer.ofConstant(there) == null;
+            }
+        }
+        return false;
+    }
+
+    private static String name(Field field) {
+        return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 
     void filled(Object there) {
@@ -86,12 +266,10 @@ final class RecoveredFinals {
         in.at = start;
         if (saved.letter() == 'L' && in.one() == Tag.OBJECT) {
             long number = in.number();
-            int slot = stored.slot(number);
-            assigned.set(slot);
-            if (!canHold(field, slot)) {
-                converted.set(slot);
-            }
-            afterFinals.add(() -> replace(field, holder, graph.object(number)));
+            assigned.set(stored.slot(number));
+            Assignment assignment = new Assignment(field, holder, number);
+            unpaired.add(assignment);
+            afterFinals.add(assignment);
         } else {
             in.at = start;
             assignValue(field, holder, saved, in);
@@ -124,40 +302,40 @@ final class RecoveredFinals {
                 || (tag == Tag.VALUE && Objects.equals(owner.key(), in.boxed('L')));
     }
 
-    /** Returns false if the type of a field has changed, so that it excludes the saved JDK collection or view. */
-    private boolean canHold(Field field, int slot) {
-        StoredClass type = stored.typeOf(slot);
-        return type.descriptor.kind() != Kind.BUILT_IN
-                || field.getType().isAssignableFrom(graph.serializer(type).type());
-    }
-
     private void assignValue(Field field, Object holder, Shape.Field saved, StateReader in) {
         int start = in.at;
         Runnable assignment = () -> {
             in.at = start;
             char letter = Conversion.letter(field.getType().descriptorString());
-            set(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
+            replace(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
         };
         List<Long> references = new ArrayList<>(0);
         stored.scan().skip(saved.letter(), in, references::add);
-        if (references.isEmpty()) {
+        if (references.isEmpty() && !ConstructedCollections.isMutable(Instances.get(field, holder))) {
             assignment.run(); // The hash code of the holder may depend on it.
         } else {
             afterFinals.add(assignment);
         }
     }
 
-    /** Assigns an object, which takes over the services and locks of the constructed object that it replaces. */
-    private void replace(Field field, Object holder, Object recovered) {
+    /**
+     * Assigns a value, unless the constructed collection can take its contents. An object takes over the services and
+     * locks of the constructed object that it replaces.
+     */
+    private void replace(Field field, Object holder, @Nullable Object recovered) {
         Object constructed = Instances.get(field, holder);
-        if (constructed == recovered) {
+        if (constructed == recovered || collections.copyLater(recovered, constructed)) {
             return;
         }
-        if (constructed != null
-                && constructed.getClass() == recovered.getClass()
-                && !(recovered instanceof Record)
-                && !filled.contains(recovered)) {
-            copyUnsaved(constructed, recovered);
+        if (constructed != null && !field.getType().isPrimitive()) {
+            discard(field, constructed);
+            if (recovered != null
+                    && constructed.getClass() == recovered.getClass()
+                    && !Serializers.isInline(recovered)
+                    && !(recovered instanceof Record)
+                    && !filled.contains(recovered)) {
+                copyUnsaved(constructed, recovered);
+            }
         }
         set(field, holder, recovered);
     }
@@ -169,7 +347,7 @@ final class RecoveredFinals {
                     + (value == null
                             ? "null"
                             : "a " + Serializers.of(value).descriptor().name())
-                    + " for the final field " + field.getDeclaringClass().getName() + '.' + field.getName()
+                    + " for the final field " + name(field)
                     + ", which is of type " + type.getTypeName() + " now. Give the field its former type.");
         }
         Instances.set(field, holder, value);
@@ -201,7 +379,13 @@ final class RecoveredFinals {
         }
         Descriptor saved = stored.typeOf(slot).descriptor;
         Serializer today = graph.formNow(slot, there);
-        if (filled.contains(there) || today instanceof RefusedSerializer || !isAlike(slot, there, today)) {
+        if (filled.contains(there) || today instanceof RefusedSerializer) {
+            return false;
+        }
+        if (ConstructedCollections.isPlain(today) || today.descriptor().name().equals(Descriptor.AS_LIST)) {
+            return collections.canTake(slot, there, today);
+        }
+        if (!isAlike(slot, there, today)) {
             return false;
         }
         if (there.getClass().isArray()) {
@@ -215,7 +399,7 @@ final class RecoveredFinals {
                 : canFillBehind(slot, today.shown(there));
     }
 
-    /** Returns whether an object equals the saved one once it is filled, as far as the type of its field allows. */
+    /** Returns whether an object has the class of the saved one and, if it is an atomic array, its length. */
     private boolean isAlike(int slot, Object there, Serializer today) {
         Descriptor saved = stored.typeOf(slot).descriptor;
         Serializer then = graph.serializer(stored.typeOf(slot));
@@ -223,20 +407,14 @@ final class RecoveredFinals {
                 && then.fillsLater()
                 && !Form.isEager(saved)
                 && FinalFields.fits(today, saved, then instanceof SaveableSerializer ? then : null)
-                && (converted.get(slot)
-                        ? (there instanceof Collection<?> || there instanceof Map<?, ?>)
-                                && !then.type().isArray()
-                        : today.descriptor().name().equals(then.descriptor().name())
-                                && FinalFields.isSameKind(graph, slot, there, today, false));
+                && today.descriptor().name().equals(then.descriptor().name())
+                && FinalFields.isSameKind(graph, slot, there, today);
     }
 
     /** Returns whether the collection behind a constructed view can be filled with the one behind the saved view. */
     private boolean canFillBehind(int view, @Nullable Object shown) {
         List<Long> saved = new ArrayList<>(1);
         stored.scan().made(stored.typeOf(view), atFields(view), saved::add);
-        if (saved.size() == 1 && converted.get(view)) {
-            converted.set(stored.slot(saved.get(0)));
-        }
         return saved.size() == 1 && canFill(stored.slot(saved.get(0)), shown);
     }
 

@@ -1,0 +1,167 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
+import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
+import dev.reknit.runtime.encoding.jdk.Views;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.Serializers;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap.KeySetView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for {@link RecoveredFinals} whether a constructed JDK collection can take the contents of a saved one. If the
+ * two are encoded differently, such as {@code List.of} and an {@code ArrayList}, it copies the contents. Not
+ * thread-safe.
+ */
+final class ConstructedCollections {
+    private final ObjectLoader graph;
+    private final StoredGraph stored;
+
+    /** The constructed objects that already represent a saved one. */
+    private final Set<Object> filled;
+
+    /** For each constructed collection that gets a copy, the recovered collection to copy from. */
+    private final Map<Object, Object> sources = new IdentityHashMap<>(0);
+
+    ConstructedCollections(ObjectLoader graph, Set<Object> filled) {
+        this.graph = graph;
+        this.stored = graph.stored();
+        this.filled = filled;
+    }
+
+    /** Returns whether a serializer is that of a mutable collection or map which holds its own contents. */
+    static boolean isPlain(Serializer serializer) {
+        return serializer instanceof ElementsSerializer || serializer instanceof EntriesSerializer;
+    }
+
+    /** Returns whether a value is a JDK collection or map that accepts contents, or a view of one. */
+    static boolean isMutable(@Nullable Object value) {
+        if (!(value instanceof Collection<?> || value instanceof Map<?, ?>)) {
+            return false;
+        }
+        Object backing = backing(value);
+        Serializer serializer = Serializers.of(backing);
+        return isPlain(serializer)
+                || (serializer.shown(backing) != null
+                        && !(backing instanceof KeySetView<?, ?> keys && keys.getMappedValue() == null));
+    }
+
+    /** Returns the collection behind all views, or the object itself. A set that is backed by a map is no view. */
+    static Object backing(Object there) {
+        if (Serializers.of(there) instanceof Views view) {
+            Object shown = view.shown(there);
+            return (shown instanceof Map<?, ?>) == (there instanceof Map<?, ?>) ? backing(shown) : there;
+        }
+        return there;
+    }
+
+    /** Like {@link #backing(Object)}, for a saved object. */
+    int backing(int slot) {
+        if (!(graph.serializer(stored.typeOf(slot)) instanceof Views)) {
+            return slot;
+        }
+        List<Long> shown = new ArrayList<>(1);
+        stored.scan().object(stored, slot, shown::add);
+        return shown.size() == 1 && isMap(stored.slot(shown.get(0))) == isMap(slot)
+                ? backing(stored.slot(shown.get(0)))
+                : slot;
+    }
+
+    private boolean isMap(int slot) {
+        return Map.class.isAssignableFrom(graph.serializer(stored.typeOf(slot)).type());
+    }
+
+    /** Returns whether a plain collection, or a list of {@code Arrays.asList}, can be filled from a record. */
+    boolean canTake(int slot, Object there, Serializer today) {
+        Serializer then = graph.serializer(stored.typeOf(slot));
+        if (!isPlain(today)) {
+            return then == today && size(slot) == ((List<?>) there).size();
+        }
+        if (!isPlain(then) || then.descriptor().contents() != today.descriptor().contents()) {
+            return false;
+        }
+        return !(there instanceof BlockingQueue<?> queue) || size(slot) <= capacity(queue);
+    }
+
+    private static long capacity(BlockingQueue<?> queue) {
+        return (long) queue.size() + queue.remainingCapacity();
+    }
+
+    /** Counts the elements of a saved collection, without its changes by key. */
+    private int size(int slot) {
+        ByteInput in = stored.input(slot);
+        in.at = stored.slots().starts[slot];
+        stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
+        int size = count(in);
+        for (StoredGraph.Piece each : stored.pieces(slot)) {
+            size += each.kind() == DescriptorTable.MORE ? count(stored.input(each)) : 0;
+        }
+        return size;
+    }
+
+    private int count(ByteInput in) {
+        int count = 0;
+        for (; !in.atEnd(); count++) {
+            stored.scan().skip('L', in, null);
+        }
+        return count;
+    }
+
+    /** Schedules a copy of a recovered collection into a constructed one. Returns false if that cannot take it. */
+    boolean copyLater(@Nullable Object recovered, @Nullable Object constructed) {
+        if (recovered == null || constructed == null || !isMutable(constructed) || filled.contains(recovered)) {
+            return false;
+        }
+        Object target = backing(constructed);
+        Descriptor saved = Serializers.of(recovered).descriptor();
+        boolean hasOnlyContents = saved.kind() != Kind.OBJECT
+                && !(recovered instanceof Record)
+                && (saved.version() == 0 || saved.isFixed());
+        if (!hasOnlyContents
+                || !(target instanceof Map<?, ?> ? recovered instanceof Map<?, ?> : recovered instanceof Collection<?>)
+                || target instanceof BlockingQueue<?>
+                || filled.contains(target)
+                || filled.contains(Serializers.of(target).shown(target))) {
+            return false;
+        }
+        graph.outdated(); // No checkpoint has the constructed collection.
+        Object earlier = sources.putIfAbsent(target, recovered);
+        return earlier == null || backing(earlier) == backing(recovered);
+    }
+
+    /** Performs the copies. The recovered collections must be complete. */
+    @SuppressWarnings("unchecked") // The contents were saved from the same field.
+    void copyContents() {
+        for (Map.Entry<Object, Object> each : sources.entrySet()) {
+            boolean isComplete;
+            if (each.getKey() instanceof Map<?, ?> target) {
+                Map<?, ?> source = (Map<?, ?>) each.getValue();
+                target.clear();
+                ((Map<Object, Object>) target).putAll(source);
+                isComplete = target.size() == source.size();
+            } else {
+                Collection<Object> target = (Collection<Object>) each.getKey();
+                Collection<?> source = (Collection<?>) each.getValue();
+                target.clear();
+                target.addAll(source);
+                isComplete = target.size() == source.size();
+            }
+            if (!isComplete) {
+                graph.collapsed.add(Serializers.of(each.getKey()).descriptor().name());
+            }
+        }
+        sources.clear();
+    }
+}
