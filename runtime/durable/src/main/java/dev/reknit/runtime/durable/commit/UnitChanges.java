@@ -6,6 +6,7 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.event.AtomicEvent;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.InstanceLock;
@@ -228,7 +229,22 @@ public final class UnitChanges implements ChangedObjects {
 
     @Override
     public void copied(Object object) {
+        if (isFixedAndForeign(object)) {
+            return;
+        }
         report(object, each -> each.mayHaveChanged(object), each -> each.calls().changed(object));
+    }
+
+    /**
+     * Returns whether an object is an immutable part that has no single, locked owner. A call copies such a part only
+     * to reach the objects behind it, which are reported separately.
+     */
+    private boolean isFixedAndForeign(Object object) {
+        Keeper keeper = Keeper.of(object);
+        return keeper != null
+                && (!byKeeper.containsKey(keeper) || !Keeper.sharing(object).isEmpty())
+                && !InstanceLock.isDurable(object)
+                && FixedObjects.isFixed(object);
     }
 
     @Override
