@@ -370,6 +370,30 @@ class ModulesTest {
                 .contains("RECOVERY_FORM_FIELD_DROPPED", "field=fax");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", "private void readObject(ObjectInputStream in) throws Exception { in.defaultReadObject(); }"
+            })
+    void transientFieldInSerialPersistentFields_isState(String form) throws Exception {
+        String order = """
+                package com.acme.domain;
+                import java.io.*;
+                public class Order implements Serializable {
+                    private static final ObjectStreamField[] serialPersistentFields = {
+                        new ObjectStreamField("payments", int.class)};
+                    transient int payments;
+                    public Order(int id) { }
+                    public void pay() { payments++; }
+                    public String toString() { return "" + payments; }
+                    %s
+                }
+                """.formatted(form);
+        Project project = new Project(BUILD, folder).module(order).module(SHOP);
+        project.run(MAIN);
+
+        assertThat(project.run(MAIN)).containsExactly("{0=2, 1=0}");
+    }
+
     @Test
     void serializedForm_initializesAddedSuperclasses_andValidatesTheWholeObject() throws Exception {
         String order = """

@@ -1,5 +1,12 @@
 package dev.reknit.runtime.state;
 
+import java.io.ObjectStreamClass;
+import java.io.ObjectStreamField;
+import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Classifies types, by name, by how their instances are copied for rollback. It uses the same table as the runtime, so
  * that the weaver rejects the types that would fail at run time.
@@ -95,5 +102,20 @@ public final class CapturableTypes {
     /** Returns whether a class belongs to a library, or inherits fields from one. */
     public static boolean hasLibraryState(Class<?> type) {
         return Libraries.hasLibraryState(type);
+    }
+
+    /** Returns whether the {@code serialPersistentFields} of a field's class list it, even if it is transient. */
+    public static boolean isPersistent(Field field) {
+        ObjectStreamField listed = persistentField(field.getDeclaringClass(), field.getName());
+        return listed != null && listed.getType() == field.getType();
+    }
+
+    /** Returns the element of a class's {@code serialPersistentFields} that has a name; null if there is none. */
+    public static @Nullable ObjectStreamField persistentField(Class<?> type, String name) {
+        // The lookup initializes the class, so it is done only if the class has such a list.
+        boolean hasList = Serializable.class.isAssignableFrom(type)
+                && Stream.of(type.getDeclaredFields())
+                        .anyMatch(each -> each.getName().equals("serialPersistentFields"));
+        return hasList ? ObjectStreamClass.lookup(type).getField(name) : null;
     }
 }

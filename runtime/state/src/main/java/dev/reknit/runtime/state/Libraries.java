@@ -93,7 +93,7 @@ final class Libraries {
                 && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)
                 && !field.isAnnotationPresent(Ephemeral.class)
                 && (isLibrary(type) || isLibrary(field.getDeclaringClass()))
-                && !dropsTransients(type);
+                && (!dropsTransients(type) || CapturableTypes.isPersistent(field));
     }
 
     /**

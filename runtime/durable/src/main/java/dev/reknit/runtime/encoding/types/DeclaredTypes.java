@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.state.CapturableTypes;
-import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
@@ -52,7 +50,7 @@ public final class DeclaredTypes {
             for (Field each : type.getDeclaredFields()) {
                 if (!Modifier.isStatic(each.getModifiers())
                         && (!Modifier.isTransient(each.getModifiers())
-                                || (CapturableTypes.isLibrary(type) && !Serializable.class.isAssignableFrom(type)))) {
+                                || FieldsSerializer.savesTransient(each, type))) {
                     add(each.getGenericType());
                 }
             }

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Saves an object of an unwoven class field by field, in the same format as a woven one. It serves the classes of
  * libraries and other modules that define no serialized form.
  *
- * <p>A {@link Serializable} class declares by {@code transient} that a field may be dropped. In any other library class
- * the modifier proves nothing, so the field is saved.
+ * <p>A {@link Serializable} class declares by {@code transient} that a field may be dropped, unless its
+ * {@code serialPersistentFields} list the field. In any other library class the modifier proves nothing, so the field
+ * is saved.
  */
 public final class FieldsSerializer extends Serializer {
     /** The saved fields, in the order of the descriptor. */
@@ -71,9 +72,14 @@ public final class FieldsSerializer extends Serializer {
 
     /** Returns whether an instance field is not saved in an object of the given class, woven or not. */
     public static boolean isDropped(Field field, Class<?> type) {
-        boolean withTransient =
-                CapturableTypes.isLibrary(field.getDeclaringClass()) && !Serializable.class.isAssignableFrom(type);
-        return withTransient ? field.isAnnotationPresent(Ephemeral.class) : !Settling.isSaved(field);
+        return savesTransient(field, type) ? field.isAnnotationPresent(Ephemeral.class) : !Settling.isSaved(field);
+    }
+
+    /** Returns whether a field is transient, and is saved nevertheless in an object of the given class. */
+    static boolean savesTransient(Field field, Class<?> type) {
+        return Modifier.isTransient(field.getModifiers())
+                && CapturableTypes.isLibrary(field.getDeclaringClass())
+                && (!Serializable.class.isAssignableFrom(type) || CapturableTypes.isPersistent(field));
     }
 
     private static Shape shape(Class<?> level, Class<?> type) {

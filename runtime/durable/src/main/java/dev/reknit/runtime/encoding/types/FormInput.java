@@ -2,16 +2,19 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.state.CapturableTypes;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.Externalizable;
 import java.io.IOException;
+import java.io.InvalidObjectException;
 import java.io.ObjectInputStream;
 import java.io.ObjectInputValidation;
 import java.io.ObjectStreamClass;
+import java.io.OptionalDataException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,14 @@ final class FormInput extends ObjectInputStream {
     /** The dropped fields that were reported. */
     private static final Set<String> DROPPED = ConcurrentHashMap.newKeySet();
 
+    /** The other primitive types that represent every value of a boxed type exactly. */
+    private static final Map<Class<?>, Set<Class<?>>> WIDER = Map.of(
+            Byte.class, Set.of(short.class, int.class, long.class, float.class, double.class),
+            Short.class, Set.of(int.class, long.class, float.class, double.class),
+            Character.class, Set.of(int.class, long.class, float.class, double.class),
+            Integer.class, Set.of(long.class, double.class),
+            Float.class, Set.of(double.class));
+
     private final Map<String, @Nullable Object> fields;
     private final Iterator<@Nullable Object> objects;
     private final DataInputStream data;
@@ -31,6 +42,9 @@ final class FormInput extends ObjectInputStream {
 
     private final Object target;
     private final SerialClass.Level level;
+
+    /** The result of {@link #readFields}; null until that is called. */
+    private @Nullable Fields byName;
 
     /** The recording of one class. */
     record Recording(Map<String, @Nullable Object> fields, byte[] data, List<@Nullable Object> objects) {}
@@ -53,25 +67,32 @@ final class FormInput extends ObjectInputStream {
             throws IOException, ClassNotFoundException {
         FormInput in = new FormInput(target, level, recording, validations);
         Method readObject = level.readObject();
-        if (target instanceof Externalizable external) {
-            external.readExternal(in);
-        } else if (readObject != null) {
-            Object unused = SerialClass.call(readObject, target, in);
-        } else {
-            in.defaultReadObject();
+        try {
+            if (target instanceof Externalizable external) {
+                external.readExternal(in);
+            } else if (readObject != null) {
+                Object unused = SerialClass.call(readObject, target, in);
+            } else {
+                in.defaultReadObject();
+            }
+        } catch (OptionalDataException withoutMessage) {
+            throw new IOException("the saved form of " + level.name() + " has no more objects", withoutMessage);
+        }
+        if (in.byName != null && !LibraryTypes.isKnown(target.getClass())) {
+            in.byName.reportUnread();
         }
     }
 
     @Override
-    protected @Nullable Object readObjectOverride() throws EOFException {
+    protected @Nullable Object readObjectOverride() throws IOException {
         if (!objects.hasNext()) {
-            throw new EOFException("the saved form of " + level.name() + " has no more objects");
+            throw Instances.noMoreObjects(data.available());
         }
         return objects.next();
     }
 
     @Override
-    public @Nullable Object readUnshared() throws EOFException {
+    public @Nullable Object readUnshared() throws IOException {
         return readObjectOverride();
     }
 
@@ -100,14 +121,23 @@ final class FormInput extends ObjectInputStream {
                 .toList();
         if (successors.size() == 1) {
             Instances.set(successors.get(0), target, value);
-        } else if (DROPPED.add(level.name() + '.' + name)) {
+        } else {
+            reportDropped(name);
+        }
+    }
+
+    private void reportDropped(String name) {
+        if (DROPPED.add(level.name() + '.' + name)) {
             Environment.current().publish(RuntimeCode.RECOVERY_FORM_FIELD_DROPPED.with(level.name(), name));
         }
     }
 
     @Override
     public GetField readFields() {
-        return new Fields();
+        if (byName == null) {
+            byName = new Fields();
+        }
+        return byName;
     }
 
     @Override
@@ -191,6 +221,12 @@ final class FormInput extends ObjectInputStream {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
+    public @Nullable String readLine() throws IOException {
+        return data.readLine();
+    }
+
+    @Override
     public int skipBytes(int count) throws IOException {
         return data.skipBytes(count);
     }
@@ -204,59 +240,110 @@ final class FormInput extends ObjectInputStream {
     public void close() {}
 
     private final class Fields extends GetField {
+        /** The stored names of the values that were read. */
+        private final Set<String> read = new HashSet<>();
+
+        /** Reports the stored fields that the class neither has read nor still declares. */
+        void reportUnread() {
+            for (String name : fields.keySet()) {
+                if (!read.contains(name)
+                        && level.fields().stream()
+                                .noneMatch(each -> each.getName().equals(name))
+                        && CapturableTypes.persistentField(declaringClass(), name) == null) {
+                    reportDropped(name);
+                }
+            }
+        }
+
+        private Class<?> declaringClass() {
+            return FieldsSerializer.levels(target.getClass()).stream()
+                    .filter(each -> each.getName().equals(level.name()))
+                    .findFirst()
+                    .orElseThrow();
+        }
+
+        /** Returns the name under which a field is stored, which may be a former one; null if it is not stored. */
+        private @Nullable String storedName(String name) {
+            return fields.containsKey(name)
+                    ? name
+                    : level.fields().stream()
+                            .filter(each -> each.getName().equals(name))
+                            .flatMap(each -> EnumSerializer.formerNames(each).stream())
+                            .filter(fields::containsKey)
+                            .findFirst()
+                            .orElse(null);
+        }
+
+        /** Returns a stored value of the given primitive type, or of a type whose values it represents exactly. */
+        private Object primitive(String name, Object otherwise, Class<?> type) throws InvalidObjectException {
+            Object value = get(name, otherwise);
+            if (value != null && value.getClass() == otherwise.getClass()) {
+                return value;
+            }
+            if (value == null || !WIDER.getOrDefault(value.getClass(), Set.of()).contains(type)) {
+                throw new InvalidObjectException(Instances.misfit(level.name(), name, value, type));
+            }
+            return value instanceof Character letter ? Integer.valueOf(letter) : value;
+        }
+
         @Override
         public ObjectStreamClass getObjectStreamClass() {
-            return ObjectStreamClass.lookup(target.getClass());
+            return ObjectStreamClass.lookup(declaringClass());
         }
 
         @Override
         public boolean defaulted(String name) {
-            return !fields.containsKey(name);
+            return storedName(name) == null;
         }
 
         @Override
-        public boolean get(String name, boolean otherwise) {
-            return fields.get(name) instanceof Boolean value ? value : otherwise;
+        public boolean get(String name, boolean otherwise) throws IOException {
+            return (Boolean) primitive(name, otherwise, boolean.class);
         }
 
         @Override
-        public byte get(String name, byte otherwise) {
-            return fields.get(name) instanceof Byte value ? value : otherwise;
+        public byte get(String name, byte otherwise) throws IOException {
+            return ((Number) primitive(name, otherwise, byte.class)).byteValue();
         }
 
         @Override
-        public short get(String name, short otherwise) {
-            return fields.get(name) instanceof Short value ? value : otherwise;
+        public short get(String name, short otherwise) throws IOException {
+            return ((Number) primitive(name, otherwise, short.class)).shortValue();
         }
 
         @Override
-        public char get(String name, char otherwise) {
-            return fields.get(name) instanceof Character value ? value : otherwise;
+        public char get(String name, char otherwise) throws IOException {
+            return (Character) primitive(name, otherwise, char.class);
         }
 
         @Override
-        public int get(String name, int otherwise) {
-            return fields.get(name) instanceof Integer value ? value : otherwise;
+        public int get(String name, int otherwise) throws IOException {
+            return ((Number) primitive(name, otherwise, int.class)).intValue();
         }
 
         @Override
-        public long get(String name, long otherwise) {
-            return fields.get(name) instanceof Long value ? value : otherwise;
+        public long get(String name, long otherwise) throws IOException {
+            return ((Number) primitive(name, otherwise, long.class)).longValue();
         }
 
         @Override
-        public float get(String name, float otherwise) {
-            return fields.get(name) instanceof Float value ? value : otherwise;
+        public float get(String name, float otherwise) throws IOException {
+            return ((Number) primitive(name, otherwise, float.class)).floatValue();
         }
 
         @Override
-        public double get(String name, double otherwise) {
-            return fields.get(name) instanceof Double value ? value : otherwise;
+        public double get(String name, double otherwise) throws IOException {
+            return ((Number) primitive(name, otherwise, double.class)).doubleValue();
         }
 
         @Override
         public @Nullable Object get(String name, @Nullable Object otherwise) {
-            return fields.getOrDefault(name, otherwise);
+            String stored = storedName(name);
+            if (stored == null) {
+                return otherwise;
+            }
+            read.add(stored);
+            return fields.get(stored);
         }
     }
 }

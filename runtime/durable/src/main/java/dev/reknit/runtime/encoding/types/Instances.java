@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.StateReadException;
+import java.io.OptionalDataException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -38,14 +39,32 @@ public final class Instances {
      */
     public static Constructor<?> allocator(Class<?> type, Constructor<?> inherited) {
         try {
-            // Use reflection, because the compiler's warning about this class cannot be suppressed.
-            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+            Class<?> factory = reflectionFactory();
             return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
                     .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, inherited);
         } catch (ReflectiveOperationException missing) {
             throw new StateReadException(
                     "A " + type.getName() + " cannot be created. Add the module jdk.unsupported to the JVM.", missing);
         }
+    }
+
+    /** Returns the exception of a stream that has no further object. Its class has no accessible constructor. */
+    static OptionalDataException noMoreObjects(int remainingBytes) {
+        try {
+            Class<?> factory = reflectionFactory();
+            OptionalDataException end =
+                    (OptionalDataException) factory.getMethod("newOptionalDataExceptionForSerialization", boolean.class)
+                            .invoke(factory.getMethod("getReflectionFactory").invoke(null), remainingBytes == 0);
+            end.length = remainingBytes;
+            return end;
+        } catch (ReflectiveOperationException impossible) {
+            throw new AssertionError("the same factory has created the object that is being read", impossible);
+        }
+    }
+
+    /** Uses reflection, because the compiler's warning about this class cannot be suppressed. */
+    private static Class<?> reflectionFactory() throws ClassNotFoundException {
+        return Class.forName("sun.reflect.ReflectionFactory");
     }
 
     /** Returns an object whose fields are all null, 0 or false. */
@@ -101,7 +120,19 @@ public final class Instances {
                     "The field " + field + " cannot be set: " + denied.getMessage() + ". Make it not final, or "
                             + permissionToSet(field.getDeclaringClass()) + ".",
                     denied);
+        } catch (IllegalArgumentException mismatch) {
+            throw new StateReadException(
+                    misfit(field.getDeclaringClass().getName(), field.getName(), value, field.getType())
+                            + ". Give the field its old type again.",
+                    mismatch);
         }
+    }
+
+    /** Describes a saved value that the current type of its field does not accept. */
+    static String misfit(String owner, String field, @Nullable Object value, Class<?> type) {
+        return "The field " + owner + '.' + field + " has the type " + type.getTypeName()
+                + " now, but its saved value is "
+                + (value == null ? "null" : "a " + value.getClass().getTypeName());
     }
 
     /**

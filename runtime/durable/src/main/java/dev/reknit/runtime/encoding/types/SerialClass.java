@@ -53,7 +53,7 @@ record SerialClass(
         }
     };
 
-    /** One class of the hierarchy, with the fields that default serialization writes. */
+    /** One class of the hierarchy, with its fields; transient ones only if {@code serialPersistentFields} has them. */
     record Level(
             String name,
             List<Field> fields,
@@ -61,14 +61,16 @@ record SerialClass(
             @Nullable Method readObject,
             @Nullable Method readObjectNoData) {
         static Level of(Class<?> type) {
+            Method noData = declared(type, "readObjectNoData");
             return new Level(
                     type.getName(),
                     Instances.fieldsOf(type).stream()
-                            .filter(each -> !Modifier.isTransient(each.getModifiers()))
+                            .filter(each ->
+                                    !Modifier.isTransient(each.getModifiers()) || CapturableTypes.isPersistent(each))
                             .toList(),
                     declared(type, "writeObject", ObjectOutputStream.class),
                     declared(type, "readObject", ObjectInputStream.class),
-                    declared(type, "readObjectNoData"));
+                    noData != null && Modifier.isPrivate(noData.getModifiers()) ? noData : null);
         }
 
         /**
