@@ -54,6 +54,9 @@ public final class StateWalk {
     private final Set<String> declared = new LinkedHashSet<>();
     private final Set<String> inherited = new LinkedHashSet<>();
     private final Map<String, String> unsupported = new LinkedHashMap<>();
+    /** The first step that has led to each library class. */
+    private final Map<String, Step> libraries = new LinkedHashMap<>();
+
     private final Set<String> exposed = new LinkedHashSet<>();
     private final Set<String> enums = new LinkedHashSet<>();
 
@@ -183,6 +186,18 @@ public final class StateWalk {
     /** Returns the messages about JDK types that can be rolled back but not saved, by their paths. */
     Map<String, String> unsupported() {
         return unsupported;
+    }
+
+    /**
+     * Describes a problem with a field of a class. The user cannot change a library's class, so its problem is reported
+     * for the application's field that leads to it. Valid only after the search has run.
+     */
+    String inField(ClassModel type, String field, String problem, String remedy) {
+        Step step = libraries.get(type.name());
+        return step == null
+                ? type.simpleName() + "." + field + " " + problem + "; " + remedy
+                : step.path() + " is a " + step.declared() + ", whose field " + field + " " + problem
+                        + keepingData(step, Remedies.UNCAPTURABLE);
     }
 
     /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */
@@ -412,6 +427,9 @@ public final class StateWalk {
         expose(step, type);
         boolean byForm = isSavedByForm(type);
         boolean isLibrary = application != null && !application.has(type.name());
+        if (isLibrary) {
+            libraries.putIfAbsent(use.name(), step);
+        }
         for (FieldModel field : type.fields()) {
             if (State.has(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);

@@ -51,7 +51,7 @@ public record UnsupportedState(List<String> certain, List<String> possible, bool
             CodeUses.read(
                     index,
                     each.name(),
-                    method -> method.startsWith("<init>") ? new Creations(each, index, certain) : null);
+                    method -> method.startsWith("<init>") ? new Creations(each, index, walk, certain) : null);
             String failure = index.origin(each.name()).isOutOfReach() && !Application.isWovenAsState(each)
                     ? UnwovenClasses.failure(each, index)
                     : null;
@@ -91,13 +91,15 @@ public record UnsupportedState(List<String> certain, List<String> possible, bool
     private static final class Creations extends MethodVisitor {
         private final ClassModel type;
         private final ClassIndex index;
+        private final StateWalk walk;
         private final Set<String> found;
         private @Nullable String created;
 
-        Creations(ClassModel type, ClassIndex index, Set<String> found) {
+        Creations(ClassModel type, ClassIndex index, StateWalk walk, Set<String> found) {
             super(OpenedClassReader.ASM_API);
             this.type = type;
             this.index = index;
+            this.walk = walk;
             this.found = found;
         }
 
@@ -131,14 +133,14 @@ public record UnsupportedState(List<String> certain, List<String> possible, bool
             List<ClassModel> classes = index.withSuperclasses(value);
             String base = Display.dotted(
                     String.valueOf(classes.get(classes.size() - 1).superName()));
-            String place = type.simpleName() + "." + name + " is set to a " + value.binaryName();
+            String setTo = "is set to a " + value.binaryName();
             if (base.startsWith("java.") && !CapturableTypes.holdsNothing(base)) {
-                found.add(place + ", which extends " + base + " and inherits its state, so it cannot be saved; "
-                        + Remedies.forSubclassOf(base));
+                String problem = setTo + ", which extends " + base + " and inherits its state, so it cannot be saved";
+                found.add(walk.inField(type, name, problem, Remedies.forSubclassOf(base)));
             } else if (value.local() && classes.size() == 1 && (value.access() & Opcodes.ACC_RECORD) == 0) {
-                found.add(
-                        place
-                                + ", a local or anonymous class, whose name is not stable, so it cannot be saved; make it a static nested class");
+                String problem =
+                        setTo + ", a local or anonymous class, whose name is not stable, so it cannot be saved";
+                found.add(walk.inField(type, name, problem, "make it a static nested class"));
             }
         }
     }
