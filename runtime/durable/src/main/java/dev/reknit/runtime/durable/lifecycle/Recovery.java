@@ -285,8 +285,12 @@ public final class Recovery implements ReplayListener {
         reportCollapsed(decoding.collapsed());
         reportUnknown(decoding.unknownFields());
         reportFinal(decoding.differingFinalFields());
-        reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, decoding.replacedFinalFields());
-        reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, decoding.overwrittenStatics());
+        for (String field : decoding.replacedFinalFields()) {
+            reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, field);
+        }
+        for (String field : decoding.overwrittenStatics()) {
+            reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, field);
+        }
         position = newest.position();
         isFilled = true;
         hash = newest.isAny() ? newest.hash() : baseHash;
@@ -341,11 +345,9 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    private void reportOnce(StoreCode code, List<String> fields) {
-        for (String field : fields) {
-            if (store.isFirst(List.of(code, field))) {
-                store.report(code, object, field);
-            }
+    private void reportOnce(StoreCode code, String field) {
+        if (store.isFirst(List.of(code, field))) {
+            store.report(code, object, field);
         }
     }
 
