@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stores that are damaged, and such as cannot be read without a key. */
 @Timeout(60)
+@Tag("integration")
 class DamageTest {
     private static final String SEGMENT = "00000000000000000001.log";
     private static final String SNAPSHOT = "00000000000000000003.snapshot";

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the advice that a recovery gives about damaged and missing records. */
 @Timeout(60)
+@Tag("integration")
 class RecoveryAdviceTest {
     private static final String CHECKPOINT = "00000000000000000001.snapshot";
     private static final Map<String, Integer> SOLD = Map.of("tea", 5, "rice", 1);

@@ -23,10 +23,12 @@ import org.aspectj.bridge.IMessage;
 import org.aspectj.bridge.MessageHandler;
 import org.aspectj.tools.ajc.Main;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A class that both engines come by is guarded by the one that came first, and once. */
+@Tag("integration")
 class TwoEnginesTest {
     private static final String SOURCE = """
             public class Tried implements java.util.function.IntSupplier {

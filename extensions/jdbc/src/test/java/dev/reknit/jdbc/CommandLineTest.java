@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.LongBinaryOperator;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -33,6 +34,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Durable objects in a database, as the command line shows and copies them. */
 @ReknitTest
+@Tag("integration")
 class CommandLineTest {
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     private final LongBinaryOperator deposits = WovenClasses.make(LongBinaryOperator.class, "Deposits");

@@ -7,6 +7,7 @@ import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.store.Stores;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Durable objects through an outage that is longer than the timeout. */
 @Timeout(120)
+@Tag("integration")
 class ObjectOutageTest {
     private final Wire wire = new Wire(TestDatabase.emptyInMemory());
     private final Instance instance = new Instance("", true).set("store.default.timeout", "2s");

@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +60,7 @@ import org.springframework.validation.beanvalidation.MethodValidationPostProcess
 
 /** Each policy on methods with Spring's annotations, judged by committed rows, threads and calls. */
 @org.junit.jupiter.api.Timeout(60)
+@Tag("integration")
 class AnnotationMatrixTest {
     private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
     private static final AtomicInteger KEYS = new AtomicInteger(100);

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** The settings and defaults of other libraries. {@code scenarios/migration} compares them with the real ones. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("integration")
 class CompatibilityTest {
     private static final String INSTANCE = "resilience4j.retry.instances.slow-bank.";
 

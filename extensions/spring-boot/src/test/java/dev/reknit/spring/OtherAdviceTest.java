@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.aspectj.lang.ProceedingJoinPoint;
 import org.aspectj.lang.annotation.Around;
 import org.aspectj.lang.annotation.Aspect;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.EnableAspectJAutoProxy;
@@ -41,6 +42,7 @@ import org.springframework.validation.beanvalidation.MethodValidationPostProcess
 /** A transaction per attempt beside cycles, spies, aspects and checks of results. */
 @SpringJUnitConfig(OtherAdviceTest.Application.class)
 @DirtiesContext
+@Tag("integration")
 class OtherAdviceTest {
     @Autowired
     JdbcTemplate jdbc;

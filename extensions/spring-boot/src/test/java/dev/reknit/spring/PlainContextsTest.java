@@ -9,6 +9,7 @@ import dev.reknit.Retry;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Test contexts that no {@code SpringApplication} starts, and that do not import the auto-configuration. */
+@Tag("integration")
 class PlainContextsTest {
     static class Files {
         @Configured("files")

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -48,6 +49,7 @@ import org.springframework.web.client.HttpClientErrorException;
 
 /** Workflows of beans, and the transactions of their steps. */
 @Timeout(180)
+@Tag("integration")
 class WorkflowsTest {
     static final List<String> WAYS = List.of("this", "proxy", "atomic this", "atomic proxy");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

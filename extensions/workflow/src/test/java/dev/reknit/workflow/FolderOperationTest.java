@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages, operation and the recipes in a folder. */
+@Tag("integration")
 class FolderOperationTest {
     private final VirtualTime time = VirtualTime.manual();
 

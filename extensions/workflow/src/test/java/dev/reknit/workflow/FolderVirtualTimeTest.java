@@ -2,9 +2,11 @@ package dev.reknit.workflow;
 
 import dev.reknit.runtime.Environment;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The suite in a folder. */
+@Tag("integration")
 class FolderVirtualTimeTest extends VirtualTimeSuite {
     @TempDir
     Path folder;

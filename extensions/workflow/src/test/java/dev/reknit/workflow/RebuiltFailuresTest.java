@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
@@ -34,6 +35,7 @@ import org.springframework.web.client.HttpClientErrorException;
 
 /** An exception keeps its class, and all of its state that can be recorded. */
 @SuppressWarnings("serial")
+@Tag("integration")
 class RebuiltFailuresTest extends FolderFixture {
     private final AtomicInteger keys = new AtomicInteger();
 

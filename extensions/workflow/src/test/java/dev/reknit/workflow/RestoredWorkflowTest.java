@@ -15,11 +15,13 @@ import dev.reknit.workflow.internal.WorkflowCode;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restored store repeats no step until an operator resumes it. */
+@Tag("integration")
 class RestoredWorkflowTest extends FolderFixture {
     private BackupRepository backups;
 

@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Saved histories are replayed on other code, with an empty store. */
+@Tag("integration")
 class WorkflowHistoriesTest extends FolderFixture {
     private Path file;
 

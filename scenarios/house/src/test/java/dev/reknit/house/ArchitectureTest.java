@@ -24,9 +24,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The arrows of {@code docs/architecture.md}, between modules and between packages. */
+@Tag("integration")
 class ArchitectureTest {
     private static final List<String> MODULES = List.of(
             "annotations",

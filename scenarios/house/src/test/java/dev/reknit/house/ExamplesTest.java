@@ -34,6 +34,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** The Java blocks of the pages compile and are woven; tests succeed, and programs print what the page says. */
+@Tag("integration")
 class ExamplesTest {
     private static final Pattern MODULE = Pattern.compile(
             "/(reknit-|runtime/)(policies|state|store|backup|shipping|durable)/|annotations/|/caffeine/|/slf4j-api/");
@@ -52,7 +53,6 @@ class ExamplesTest {
     Path folder;
 
     @Test
-    @Tag("integration")
     void examples_compileAndDoWhatThePagesSay() throws Exception {
         Path classes = compile(pages.stream().flatMap(Examples::sources));
         assertThat(ApiBoundary.usedByClasses(classes)).isNotEmpty().allMatch(ApiBoundary::isDocumented);

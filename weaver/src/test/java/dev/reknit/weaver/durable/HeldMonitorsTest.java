@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers that lock objects by their own monitors, as they did before the classes were woven. */
 @Timeout(60)
+@Tag("integration")
 class HeldMonitorsTest {
     private static final DurableLoader LOADER = new DurableLoader(Accounts.class, UnaryOperator.identity());
 

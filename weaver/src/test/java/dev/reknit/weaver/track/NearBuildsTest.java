@@ -11,12 +11,14 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassModelReader;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Fields that other classes write are tracked if these can be woven, in this build or an earlier one; else they are
  * copied.
  */
+@Tag("integration")
 class NearBuildsTest {
     @Test
     void publicFields_areCopied() throws Throwable {

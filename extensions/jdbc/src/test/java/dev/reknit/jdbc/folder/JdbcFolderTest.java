@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A folder in a database: files, whose it is, and what becomes of it when connections break. */
+@Tag("integration")
 public class JdbcFolderTest {
     private final TestDatabase database = newDatabase();
 
@@ -230,7 +231,6 @@ public class JdbcFolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("integration")
     void connectionThatBreaksAtAnyMessage_isNotNoticed(boolean behind) {
         int messages = another().use(new ArrayList<>());
         assertThat(messages).isGreaterThan(30);
@@ -308,7 +308,6 @@ public class JdbcFolderTest {
     /** The records fill several segments, so the outage also hits their preparation and pruning. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("integration")
     void outageAtAnyMessage_losesNothingAcknowledged(boolean behind) {
         for (int message = 1; message < 120; message += Boolean.getBoolean("reknit.slow") ? step() : 4 * step() + 1) {
             another().useThroughOutage(message, behind);

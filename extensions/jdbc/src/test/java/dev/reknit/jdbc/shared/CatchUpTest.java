@@ -34,6 +34,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A process applies the changes of other processes to its live object. The model is the same class, unwoven. */
 @Timeout(300)
+@Tag("integration")
 public class CatchUpTest {
     private final DataSource database = newDatabase();
     private final SharedNode one = new SharedNode(database);
@@ -136,7 +137,6 @@ public class CatchUpTest {
 
     /** The clock of a node stands still, so all these calls are within a second of the checkpoint. */
     @Test
-    @Tag("integration")
     void busyObject_postponesItsCheckpoint_soThatOthersNeedNotReload() {
         change(one, Part.FIELD, 0);
         Checkpoints.checkpoint(one.warehouse("north"));
@@ -249,7 +249,6 @@ public class CatchUpTest {
     }
 
     @Test
-    @Tag("integration")
     void randomCallsOfThreeProcesses_leaveEachWithTheStateOfTheModel() {
         long seed = Long.getLong("reknit.seed", System.nanoTime());
         System.out.println("Seed " + seed);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code recoverFinals}, all processes have the final values of the process that saved an object first. */
 @Timeout(300)
+@Tag("integration")
 public class SharedFinalsTest {
     private final DataSource database = newDatabase();
     private final SharedNode one = new SharedNode(database);
@@ -115,7 +116,6 @@ public class SharedFinalsTest {
     }
 
     @Test
-    @Tag("integration")
     void evictedObject_getsTheSavedValues() {
         one.set("cacheBytes", "0");
         invoice(one).add("a");

@@ -43,6 +43,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Objects that two applications call in turn or at once. */
 @Timeout(120)
+@Tag("integration")
 public class SharedObjectsTest {
     private final DataSource database = newDatabase();
     private final JdbcTemplate sql = new JdbcTemplate(database);
@@ -88,7 +89,6 @@ public class SharedObjectsTest {
     }
 
     @Test
-    @Tag("integration")
     void manyCallsInTurn_causeACheckpoint_andLogNoWarning() {
         for (int i = 1; i <= 300; i++) {
             assertThat((i % 2 == 0 ? one : other).get("ann").add(1)).isEqualTo(i);
@@ -365,7 +365,6 @@ public class SharedObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("integration")
     void connectionThatBreaksAtAnyStatement_losesAndDoublesNothing(boolean afterIt) {
         one.pause().store();
         for (int step = 1, last = 1; step <= last; step++) {
@@ -503,7 +502,6 @@ public class SharedObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("integration")
     void transferWhoseConnectionBreaksAtAnyStatement_isAllOrNothing(boolean afterIt) {
         one.pause().transfer("ann", "bob", () -> {});
         long acknowledged = 1;

@@ -16,12 +16,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The delivery of outbox messages by two applications on a shared store. */
 @Timeout(120)
+@Tag("integration")
 public class SharedOutboxTest {
     private static final Outbox.Handler<String> DOWN = message -> {
         throw new IOException("down");

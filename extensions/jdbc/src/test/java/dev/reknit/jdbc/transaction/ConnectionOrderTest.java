@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Direct calls and surrounding transactions compete for one object and a small pool. Any deadlock fails a call. */
 @Timeout(120)
+@Tag("integration")
 class ConnectionOrderTest {
     private static final int THREADS = 12;
     private static final int CALLS = Boolean.getBoolean("reknit.slow") ? 200 : 5;

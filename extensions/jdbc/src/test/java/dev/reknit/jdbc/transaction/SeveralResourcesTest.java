@@ -19,6 +19,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** A durable object and two databases with XA, in transactions of Narayana. Each pool has one connection. */
 @Timeout(120)
+@Tag("integration")
 class SeveralResourcesTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final List<AutoCloseable> pools = new ArrayList<>();

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups that are deleted by hand. The first has two files in one pack; the others have only the larger one. */
 @Timeout(120)
+@Tag("integration")
 class BackupDeletionTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Folder folder = disk.open();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Folders of the user's own: backed up, and brought back to what they were. */
 @Timeout(300)
+@Tag("integration")
 class FolderBackupTest {
     private final MadeBackups made = new MadeBackups();
 
@@ -152,7 +153,6 @@ class FolderBackupTest {
     }
 
     @Test
-    @Tag("integration")
     void randomChanges_comeBackAsTheyWereAtEachBackup() throws IOException {
         Random random = new Random(24);
         Files.createDirectory(data());

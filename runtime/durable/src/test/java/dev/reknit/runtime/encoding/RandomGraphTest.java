@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Graphs of chance, written and read, against {@link GraphText}; and the same bytes with damage. */
+@Tag("integration")
 class RandomGraphTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 20_000 : 300;
 

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.ToDoubleFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link GradientLimit} in front of a simulated system, which serves so many attempts at a time at full speed. */
+@Tag("integration")
 class GradientLimitTest {
     private static final long SECOND = 1_000_000_000L;
 

@@ -9,8 +9,10 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** {@link Breaker} against its rules written down naively, with calls that overlap, in time that is an argument. */
+@Tag("integration")
 class BreakerTwinTest {
     /** So long that steps of a microsecond do not matter. */
     private static final long MS = 1 << 20;

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** {@link InFlightCalls} against a list of the calls that run. */
+@Tag("integration")
 class InFlightCallsTwinTest {
     @Property
     void slow_isNeverTooManyAndAtMostASixteenthLate(

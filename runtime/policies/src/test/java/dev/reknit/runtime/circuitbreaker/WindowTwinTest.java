@@ -14,6 +14,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 
 /** Each window against the same written down naively. */
+@Tag("integration")
 class WindowTwinTest {
     private static final int STEPS = 400;
 
@@ -85,7 +86,6 @@ class WindowTwinTest {
 
     /** Also where the clock runs over the end of its range. */
     @Property
-    @Tag("integration")
     void time_isTheLatestTenTenths(
             @ForAll @LongRange(min = 1, max = 10_000) long length, @ForAll long origin, @ForAll long seed) {
         Random random = new Random(seed);

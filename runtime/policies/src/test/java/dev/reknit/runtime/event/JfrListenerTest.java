@@ -13,10 +13,12 @@ import jdk.jfr.Recording;
 import jdk.jfr.ValueDescriptor;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a recording holds. Each test looks at records that no other test writes. */
+@Tag("integration")
 class JfrListenerTest {
     private static final Site SITE = new Site(JfrListenerTest.class, "fetch(String)");
 

@@ -6,9 +6,11 @@ import dev.reknit.testkit.store.LogContract;
 import dev.reknit.testkit.store.SnapshotContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of a store, for stores in folders. */
+@Tag("integration")
 class FolderStoreContractTest {
     private static final FolderStoreSettings PLAIN =
             FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(8 << 10));

@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * guards with random policies, which may share their breaker, bulkhead and rate limit by name.
  */
 @org.junit.jupiter.api.Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class LivenessTest {
     private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
     private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 3_000 : 300;

@@ -27,10 +27,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of calls when something is configured otherwise. */
 @ReknitTest
+@Tag("integration")
 class LiveChangeTest {
     @Retry(maxRetries = 2, jitter = 0)
     @Fallback(fallbackMethod = "last")

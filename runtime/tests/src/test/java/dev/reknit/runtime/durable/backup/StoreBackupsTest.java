@@ -49,12 +49,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stores that are backed up while they are in use, and put back as they were at any moment. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class StoreBackupsTest {
 
     private static final Instant LATEST = Instant.MAX;

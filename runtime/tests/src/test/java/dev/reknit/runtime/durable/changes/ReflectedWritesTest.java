@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reflection writes into states of all sizes: tiny, small, and too large to be compared by each checkpoint. */
+@Tag("integration")
 class ReflectedWritesTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final int TINY = 3;

@@ -23,11 +23,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Provokes each deadlock and each lock timeout of an object, and then follows each remedy of its message. */
 @Timeout(120)
+@Tag("integration")
 class LockAdviceTest {
     private static final Runnable NOTHING = () -> {};
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Objects that compaction has moved into packs. */
+@Tag("integration")
 class PackedObjectsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private VirtualTime time = VirtualTime.manual();
@@ -175,7 +176,6 @@ class PackedObjectsTest {
     }
 
     @Test
-    @Tag("integration")
     void quietKey_doesNotKeepTheJournal() {
         world.environment().configuration().set("reknit.store.default.maxLogBytes", "8192");
         Trolley.of("quiet").add("tea");

@@ -26,11 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Rare courses of events about stores, threads and ends that were wrong once; each test says what was. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class StoresAndEndsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
