@@ -137,6 +137,7 @@ final class Session {
 
     /** Fails the test if it has leaked anything, such as a scheduled task. */
     void checkNothingLeft() {
+        awaitWorkers();
         List<String> left = new ArrayList<>();
         if (!time.pending().isEmpty()) {
             left.add("scheduled tasks, due in " + time.pending() + ": move time, or cancel the calls they belong to");
@@ -153,7 +154,7 @@ final class Session {
         if (!brokenListeners.isEmpty()) {
             left.add("listeners that threw: " + brokenListeners);
         }
-        int attempts = attemptsLeft();
+        int attempts = environment.attemptsOnOwnThreads();
         if (attempts > 0) {
             left.add(attempts + " attempts that still run on worker threads: let them finish");
         }
@@ -173,14 +174,15 @@ final class Session {
         }
     }
 
-    /** Counts the attempts that still run, after giving interrupted ones a moment to end. */
-    private int attemptsLeft() {
-        for (long began = System.nanoTime(); System.nanoTime() - began < TIMEOUT_NANOS; ) {
-            if (environment.attemptsOnOwnThreads() == 0) {
-                return 0;
-            }
+    /**
+     * Gives attempts on worker threads a moment to end, such as interrupted ones and late votes. An attempt cancels its
+     * timers only after it has ended.
+     */
+    private void awaitWorkers() {
+        long began = System.nanoTime();
+        while ((environment.attemptsOnOwnThreads() > 0 || !time.pending().isEmpty())
+                && System.nanoTime() - began < TIMEOUT_NANOS) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-        return environment.attemptsOnOwnThreads();
     }
 }

@@ -299,7 +299,10 @@ final class ValueMistakes {
                             SYNCHRONIZED),
                     mistake(
                             "RacingCheckpoint",
-                            RACE.formatted("@Checkpointed", "Checkpoints.checkpoint(data);"),
+                            // The second checkpoint saves the change, which would otherwise depend on a background one.
+                            RACE.formatted(
+                                    "@Checkpointed",
+                                    "try { Checkpoints.checkpoint(data); } finally { racing = null; Checkpoints.checkpoint(data); }"),
                             "No checkpoint|Change it in a @Checkpointed or @Journaled method|java.util.concurrent",
                             "3",
                             SYNCHRONIZED),

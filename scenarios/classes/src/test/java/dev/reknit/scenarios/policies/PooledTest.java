@@ -52,6 +52,31 @@ class PooledTest {
     }
 
     @Test
+    void voteThatArrivesAfterTheTest_isNoLeak() {
+        Thread test = Thread.currentThread();
+        Node late = new Node() {
+            @Override
+            public int find(String words) {
+                // The leak check is the first timed wait of that thread.
+                while (test.getState() != Thread.State.TIMED_WAITING && test.isAlive()) {
+                    Thread.yield();
+                }
+                return 7;
+            }
+
+            @Override
+            public CompletableFuture<Integer> findLater(String words) {
+                throw new UnsupportedOperationException();
+            }
+        };
+
+        assertThat(new Pooled(List.of(late, new Fake(7), new Fake(7)))
+                        .node(Strategy.VOTE)
+                        .find("x"))
+                .isEqualTo(7);
+    }
+
+    @Test
     void resultIsWrong_anotherAnswers(VirtualTime time) throws Exception {
         Node node = over(-1, 7).node(Strategy.FAILOVER);
         assertThat(node.find("x")).isEqualTo(7);
