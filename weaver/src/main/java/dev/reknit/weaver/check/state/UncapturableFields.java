@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.ClassModel;
@@ -36,8 +37,8 @@ public final class UncapturableFields {
                         && staysSet(durable, type, each)) {
                     String field = type.simpleName() + "." + each.name();
                     found.add(field + " is a " + Display.dotted(declared.getInternalName())
-                            + ", which can be neither rolled back nor saved; keep its data in supported types; if it"
-                            + " holds no data, make " + field + " @Ephemeral");
+                            + ", which can be neither rolled back nor saved; " + Remedies.UNCAPTURABLE
+                            + ", make " + field + " @Ephemeral");
                 }
             }
         }
