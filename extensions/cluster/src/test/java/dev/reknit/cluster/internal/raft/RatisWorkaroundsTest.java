@@ -185,6 +185,8 @@ class RatisWorkaroundsTest {
         follower = cluster.member("a").node();
         channel = NettyChannelBuilder.forTarget(follower.self().address())
                 .usePlaintext()
+                // Ratis sends a failure with its stack traces as metadata, which can exceed the default of 8 KB.
+                .maxInboundMetadataSize(1 << 20)
                 .build();
         long term = follower.member().getInfo().getCurrentTerm() + 10;
         append(term, TermIndex.valueOf(0, 0), 0).get(); // Ends any leadership of its own.
