@@ -231,13 +231,17 @@ public final class CheckpointDirectory {
                 tips(newestFirst));
     }
 
-    /** Returns the numbers of the checkpoints on which no other builds. */
+    /**
+     * Returns the numbers of the checkpoints on which no other builds. An older one whose base is gone is obsolete, and
+     * not required: a crash has interrupted the deletion of its chain.
+     */
     private static List<Long> tips(List<StoredCheckpoint> newestFirst) {
         Set<Long> bases = new HashSet<>();
         newestFirst.forEach(each -> bases.add(each.header().base()));
         return newestFirst.stream()
+                .filter(each -> !bases.contains(each.number()))
+                .filter(each -> each.equals(newestFirst.get(0)) || RecoveryRule.chain(newestFirst, each) != null)
                 .map(StoredCheckpoint::number)
-                .filter(each -> !bases.contains(each))
                 .sorted()
                 .toList();
     }

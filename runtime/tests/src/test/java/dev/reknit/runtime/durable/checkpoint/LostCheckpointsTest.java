@@ -14,6 +14,7 @@ import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.Repair;
+import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -325,6 +326,59 @@ public class LostCheckpointsTest {
                                 .hasMessageContaining(each)
                                 .hasMessageContaining("missing"));
             }
+        }
+    }
+
+    /** A crash may keep an obsolete increment although its base has been deleted. */
+    @Test
+    void crashWhileCheckpointsArePruned_isNotReportedAsDamage() {
+        boolean struck = true;
+        for (int at = 1; struck; at++) {
+            for (int loss = 0; loss < 6; loss++) {
+                SimulatedDisk crashing = new SimulatedDisk();
+                struck = takeCheckpoints(crashing, at, loss);
+                for (int start = 0; start < 2; start++) {
+                    try (World world = new World(crashing)) {
+                        Stock unused = new Stock("main");
+                        assertThat(world.events(CheckpointEvent.Damaged.class))
+                                .as("operation %d, loss %d", at, loss)
+                                .isEmpty();
+                    }
+                    assertThat(missing(crashing))
+                            .as("operation %d, loss %d", at, loss)
+                            .isEmpty();
+                }
+            }
+        }
+    }
+
+    /** Returns whether the disk has crashed before the last checkpoint was complete. */
+    private static boolean takeCheckpoints(SimulatedDisk disk, int crashAt, int loss) {
+        World world = new World(disk);
+        Stock stock = new Stock("main");
+        addItems(stock, 100);
+        Checkpoints.checkpoint(stock);
+        stock.count(1);
+        Checkpoints.checkpoint(stock);
+        addItems(stock, 101);
+        Checkpoints.checkpoint(stock);
+        addItems(stock, 102);
+        assertThat(disk.files()).as("an increment and its base").containsKeys(Snapshot.file(1), Snapshot.file(2));
+        disk.crashAt(disk.operations() + crashAt);
+        try {
+            Checkpoints.checkpoint(stock);
+            assertThat(disk.files()).as("pruned").doesNotContainKey(Snapshot.file(2));
+        } catch (RuntimeException failure) {
+            assertThat(disk.isStruck()).as("%s", failure).isTrue();
+        }
+        boolean struck = disk.isStruck();
+        world.crash(disk, loss);
+        return struck;
+    }
+
+    private static void addItems(Stock stock, int count) {
+        for (int i = 0; i < count; i++) {
+            stock.hurry("item number " + i, 1);
         }
     }
 
