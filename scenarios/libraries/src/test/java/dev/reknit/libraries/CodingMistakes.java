@@ -59,7 +59,7 @@ final class CodingMistakes {
                     of(
                             "SecureLazy",
                             durable(LAZY),
-                            "ERROR|make Self.random @Ephemeral",
+                            "WARNING|logs calls|make them @Ephemeral",
                             "2",
                             durable("@Ephemeral " + LAZY)),
                     of(

@@ -51,4 +51,34 @@ class JdkDataTest {
         assertThat(program.log().lines().filter(each -> each.contains("ERROR")))
                 .allMatch(each -> each.contains("Mixed.last"));
     }
+
+    @ParameterizedTest
+    @EnumSource
+    void secureRandomThatIsNullBetweenCalls_worksByReplay_whereverItIsReset(Way way) throws Exception {
+        Project project = new Project(way, folder).unverified().module("""
+                package com.acme;
+                @Checkpointed
+                public class Dice {
+                    private java.security.SecureRandom random = null;
+                    private int rolls;
+
+                    static class Cleaner { static void clear(Dice dice) { dice.random = null; } }
+
+                    @Journaled int roll() {
+                        random = new java.security.SecureRandom();
+                        rolls += 1 + random.nextInt(1);
+                        Cleaner.clear(this);
+                        return rolls;
+                    }
+
+                    public static void main(String[] arguments) {
+                        System.out.println(new Dice().roll());
+                        Runtime.getRuntime().halt(0);
+                    }
+                }""");
+
+        assertThat(project.problems()).noneMatch(each -> each.startsWith("ERROR"));
+        assertThat(project.run("com.acme.Dice")).containsExactly("1");
+        assertThat(project.run("com.acme.Dice")).containsExactly("2");
+    }
 }

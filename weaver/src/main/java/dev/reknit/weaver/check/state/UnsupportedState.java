@@ -5,10 +5,10 @@ import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.state.ConstructorCreations.Creation;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayList;
@@ -16,9 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
-import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +46,12 @@ public record UnsupportedState(List<String> certain, List<String> possible, bool
             }
         });
         for (ClassModel each : state) {
-            CodeUses.read(
-                    index,
-                    each.name(),
-                    method -> method.startsWith("<init>") ? new Creations(each, index, walk, certain) : null);
+            for (Creation creation : ConstructorCreations.of(each, index)) {
+                String problem = problem(each, creation, index, walk);
+                if (problem != null) {
+                    certain.add(problem);
+                }
+            }
             String failure = index.origin(each.name()).isOutOfReach() && !Application.isWovenAsState(each)
                     ? UnwovenClasses.failure(each, index)
                     : null;
@@ -87,61 +87,29 @@ public record UnsupportedState(List<String> certain, List<String> possible, bool
                         .isPresent();
     }
 
-    /** Finds the saved fields that a constructor sets to a new object of a class that cannot be saved. */
-    private static final class Creations extends MethodVisitor {
-        private final ClassModel type;
-        private final ClassIndex index;
-        private final StateWalk walk;
-        private final Set<String> found;
-        private @Nullable String created;
-
-        Creations(ClassModel type, ClassIndex index, StateWalk walk, Set<String> found) {
-            super(OpenedClassReader.ASM_API);
-            this.type = type;
-            this.index = index;
-            this.walk = walk;
-            this.found = found;
+    /** Describes a field whose new object cannot be saved; null if the object can be saved. */
+    private static @Nullable String problem(ClassModel type, Creation creation, ClassIndex index, StateWalk walk) {
+        // An already woven class creates tracked subclasses in place of the JDK's collections.
+        boolean isSupported = RawClassFile.isPlatform(creation.created())
+                || creation.created().startsWith("dev/reknit/runtime/state/collections/");
+        ClassModel value = isSupported ? null : index.find(creation.created()).orElse(null);
+        if (value == null
+                || index.isSubtype(value.name(), "java/util/Comparator").orElse(true)
+                || index.isSubtype(value.name(), "java/time/InstantSource").orElse(true)) {
+            return null;
         }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            // An already woven class creates tracked subclasses in place of the JDK's collections.
-            boolean isSupported =
-                    RawClassFile.isPlatform(owner) || owner.startsWith("dev/reknit/runtime/state/collections/");
-            created = name.equals("<init>") && !isSupported ? owner : null;
+        List<ClassModel> classes = index.withSuperclasses(value);
+        String base =
+                Display.dotted(String.valueOf(classes.get(classes.size() - 1).superName()));
+        String setTo = "is set to a " + value.binaryName();
+        if (base.startsWith("java.") && !CapturableTypes.holdsNothing(base)) {
+            String problem = setTo + ", which extends " + base + " and inherits its state, so it cannot be saved";
+            return walk.inField(type, creation.field(), problem, Remedies.forSubclassOf(base));
         }
-
-        @Override
-        public void visitVarInsn(int opcode, int local) {
-            created = null;
+        if (value.local() && classes.size() == 1 && (value.access() & Opcodes.ACC_RECORD) == 0) {
+            String problem = setTo + ", a local or anonymous class, whose name is not stable, so it cannot be saved";
+            return walk.inField(type, creation.field(), problem, "make it a static nested class");
         }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            ClassModel value = opcode == Opcodes.PUTFIELD
-                            && created != null
-                            && owner.equals(type.name())
-                            && type.field(name).filter(State::has).isPresent()
-                    ? index.find(created).orElse(null)
-                    : null;
-            created = null;
-            if (value == null
-                    || index.isSubtype(value.name(), "java/util/Comparator").orElse(true)
-                    || index.isSubtype(value.name(), "java/time/InstantSource").orElse(true)) {
-                return;
-            }
-            List<ClassModel> classes = index.withSuperclasses(value);
-            String base = Display.dotted(
-                    String.valueOf(classes.get(classes.size() - 1).superName()));
-            String setTo = "is set to a " + value.binaryName();
-            if (base.startsWith("java.") && !CapturableTypes.holdsNothing(base)) {
-                String problem = setTo + ", which extends " + base + " and inherits its state, so it cannot be saved";
-                found.add(walk.inField(type, name, problem, Remedies.forSubclassOf(base)));
-            } else if (value.local() && classes.size() == 1 && (value.access() & Opcodes.ACC_RECORD) == 0) {
-                String problem =
-                        setTo + ", a local or anonymous class, whose name is not stable, so it cannot be saved";
-                found.add(walk.inField(type, name, problem, "make it a static nested class"));
-            }
-        }
+        return null;
     }
 }
