@@ -121,6 +121,53 @@ class UndeclaredComparatorsTest {
 
     @ParameterizedTest
     @EnumSource
+    void storeOfTheRelease_keepsTheOrders_ifItsWrappersAreWovenAfterACall(Way way) throws Exception {
+        EarlierStoresTest.unpack("965233e2-comparators", folder);
+
+        assertThat(new Project(way, folder).module(BY, SHOP).run(MAIN, "b")).containsExactly("[2b] [b, a] 43200000");
+        assertThat(new Project(way, folder)
+                        .module(BY, SHOP.replace("// MORE", "By by; Flip flip;"))
+                        .run(MAIN, "c"))
+                .containsExactly("[3c] [c, b, a] 43200000");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void comparatorThatBecomesSaveable_isNotMistakenForTheNextOneOfItsField(Way way) throws Exception {
+        String shop = """
+                package com.acme;
+                import com.google.common.collect.*;
+                @Checkpointed
+                public class Shop {
+                    Multimap<String, String> index = TreeMultimap.create(%s, (a, b) -> a.compareTo(b));
+
+                    static class Down implements Comparator<String> {
+                        public int compare(String a, String b) { return b.compareTo(a); }
+                    }
+
+                    @Journaled Object add(String key) { index.put(key, key); return index.keySet().toString(); }
+
+                    public static void main(String[] arguments) {
+                        try {
+                            System.out.println(new Shop().add(arguments[0]));
+                        } catch (StateRecoveryException rejected) {
+                            System.out.println(rejected.getMessage());
+                        }
+                        Runtime.getRuntime().halt(0);
+                    }
+                }""";
+        Project lambdas = new Project(way, folder).module(shop.formatted("(a, b) -> b.compareTo(a)"));
+        assertThat(lambdas.run(MAIN, "a")).containsExactly("[a]");
+
+        assertThat(new Project(way, folder).module(shop.formatted("new Down()")).runDespiteErrors(MAIN, "b"))
+                .singleElement()
+                .asString()
+                .contains("com.acme.Shop.index", "Restore the field");
+        assertThat(lambdas.run(MAIN, "b")).containsExactly("[b, a]");
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void mutableComparatorsAndOtherConstants_areRejectedUntilAFieldDeclaresThem(Way way) throws Exception {
         String parts = """
                 package com.acme;

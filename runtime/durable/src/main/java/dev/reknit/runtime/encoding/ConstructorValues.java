@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -141,19 +142,21 @@ public final class ConstructorValues {
     private static Map<Integer, Object> indexed(@Nullable Object value, StateTypes types) {
         Map<Integer, Object> indexed = new HashMap<>();
         List<Object> all = all(value);
-        for (int i = 0; i < all.size(); i++) {
-            indexed.put(AMONG_ALL + i, all.get(i));
-            if (!wrapsAnother(all.get(i))) {
-                indexed.put(i, all.get(i)); // The class may have been unsaveable when the name was written.
-            }
-        }
         Predicate<Object> isExcluded =
                 each -> isUnwoven(each) && types.named(each.getClass().getName()) == null;
         List<Object> unsaveable = within(value, isExcluded).stream()
                 .filter(each -> isUnsaveable(each) || isExcluded.test(each))
                 .toList();
-        for (int i = 0; i < unsaveable.size(); i++) {
-            indexed.put(i, unsaveable.get(i));
+        // A class may have been unsaveable when the name was written. Its index is known only if it shifts no other
+        // one.
+        boolean isUnshifted = IntStream.range(0, unsaveable.size()).allMatch(i -> unsaveable.get(i) == all.get(i));
+        for (int i = 0; i < all.size(); i++) {
+            indexed.put(AMONG_ALL + i, all.get(i));
+            if (i < unsaveable.size()) {
+                indexed.put(i, unsaveable.get(i));
+            } else if (isUnshifted && !wrapsAnother(all.get(i))) {
+                indexed.put(i, all.get(i));
+            }
         }
         return indexed;
     }
@@ -455,6 +458,9 @@ public final class ConstructorValues {
                                         : ", which the constructor no longer sets")
                                 + ". Restore the field, or annotate its replacement with @FormerNames(\""
                                 + name.owner + '.' + name.field + "\").");
+            }
+            if (name.index < AMONG_ALL && isUnwoven(value) && !ComparatorConstants.isConstant(name)) {
+                from.graph().outdated(); // The stored index would change its meaning if the class were woven.
             }
             return value;
         }
