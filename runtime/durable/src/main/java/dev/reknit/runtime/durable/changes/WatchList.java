@@ -353,15 +353,53 @@ public final class WatchList {
 
     // ---- dropping
 
-    /** Drops the objects that were handed out, but that the last encoding did not reach: they are not in the state. */
+    /**
+     * Drops the objects that were handed out, but that the last encoding did not reach: they are not in the state. The
+     * parts that such an object contains, such as the elements of a returned copy, stay watched. They count as the
+     * oldest, so that a large copy displaces no other part.
+     */
     public void dropUnknown() {
+        Deque<Object> dropped = takeUnknown();
+        if (dropped != null && table.compares()) {
+            Set<Object> seen = identitySet();
+            seen.addAll(dropped);
+            Consumer<Object> follow = inner -> {
+                if (table.isKnown(inner)) {
+                    addAsOldest(inner);
+                } else if (seen.add(inner)) {
+                    dropped.add(inner);
+                }
+            };
+            while (!dropped.isEmpty()) {
+                table.forEachCompared(dropped.remove(), follow);
+            }
+        }
+    }
+
+    private void addAsOldest(Object part) {
         synchronized (handedOut) {
-            handedOut.removeIf(each -> {
-                Object part = each.get();
-                return part == null || !table.isKnown(part);
-            });
+            handedOut.addFirst(new Entry(part));
             newest = handedOut.peekLast();
         }
+    }
+
+    /** Removes the handed-out objects that have no number, and returns them; null if there are none. */
+    private @Nullable Deque<Object> takeUnknown() {
+        Deque<Object> unknown = null;
+        synchronized (handedOut) {
+            for (int i = handedOut.size(); i > 0; i--) {
+                Entry each = handedOut.remove();
+                Object part = each.get();
+                if (part != null && table.isKnown(part)) {
+                    handedOut.add(each);
+                } else if (part != null) {
+                    unknown = unknown == null ? new ArrayDeque<>() : unknown;
+                    unknown.add(part);
+                }
+            }
+            newest = handedOut.peekLast();
+        }
+        return unknown;
     }
 
     /** Keeps the newest entry of each part that is still reachable, and adds those parts to an empty set. */

@@ -118,6 +118,12 @@ class HandedOutTest {
             return rows.get(which);
         }
 
+        /** Returns a list that is not in the state, although its elements are. */
+        @Journaled
+        List<String[]> firstRows(int count) {
+            return List.copyOf(rows.subList(0, count));
+        }
+
         @Override
         public String toString() {
             return orders + " " + Arrays.deepToString(rows.toArray());
@@ -143,6 +149,33 @@ class HandedOutTest {
                     return last;
                 },
                 order -> order.change(which));
+    }
+
+    @Test
+    void partInAReturnedCopy_staysWatchedAfterACommit() {
+        assertIsSafe(
+                shop -> {
+                    IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"a"}));
+                    checkpointAndLookAgain(shop);
+                    List<String[]> copy = shop.firstRows(2);
+                    IntStream.range(0, 3).forEach(any -> shop.keep(new String[] {"b"}));
+                    return copy;
+                },
+                copy -> copy.get(1)[0] = "changed");
+    }
+
+    @Test
+    void partsOfALargeCopy_doNotDisplaceAReturnedPart() {
+        assertIsSafe(
+                shop -> {
+                    IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"a"}));
+                    checkpointAndLookAgain(shop);
+                    String[] row = shop.row(90);
+                    List<String[]> copy = shop.firstRows(80);
+                    IntStream.range(0, 3).forEach(any -> shop.keep(new String[] {copy.get(0)[0]}));
+                    return row;
+                },
+                row -> row[0] = "changed");
     }
 
     /** The checkpoint has the change without knowing of it, and the process ends before it is written. */
