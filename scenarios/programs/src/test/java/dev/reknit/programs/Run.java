@@ -2,6 +2,7 @@ package dev.reknit.programs;
 
 import dev.reknit.programs.Told.Outcome;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.Verification;
@@ -31,6 +32,7 @@ final class Run implements AutoCloseable, Player.Listener {
     private final Program program;
     private final List<Throwable> broken = new CopyOnWriteArrayList<>();
     private CommitCheck commits;
+    private boolean hadThreads;
     private Environment.Binding verification = () -> {};
 
     Run(Program program, SimulatedDisk disk, FolderStoreSettings settings) {
@@ -70,6 +72,7 @@ final class Run implements AutoCloseable, Player.Listener {
 
     /** Makes the steps, until the machine goes down. */
     List<Told> play(List<Step> steps) throws InterruptedException {
+        hadThreads |= steps.stream().anyMatch(each -> each.group() > 0);
         List<Told> told = new Player(program, this).play(steps);
         broken.forEach(each -> {
             throw new AssertionError("A step threw " + each, each);
@@ -104,9 +107,18 @@ final class Run implements AutoCloseable, Player.Listener {
         return disk.isStruck() || !broken.isEmpty();
     }
 
-    /** Checks that nothing has been logged as a warning or error, except what a failed machine may cause. */
+    /** Checks that nothing has been logged as a warning or error, except what a failed machine or a race may cause. */
     void assertNoWarnings() {
-        Warnings.assertNone(events, each -> disk.isStruck() && each.eventCode() != StoreCode.CHANGE_AFTER_COLLECTION);
+        Warnings.assertNone(
+                events,
+                each -> isOfRace(each) || (disk.isStruck() && each.eventCode() != StoreCode.CHANGE_AFTER_COLLECTION));
+    }
+
+    /** A method without an annotation is rightly reported if it overlaps the journaled call of another thread. */
+    private boolean isOfRace(Event event) {
+        return hadThreads
+                && (event.eventCode() == StoreCode.READ_BEFORE_DURABLE
+                        || event.eventCode() == StoreCode.READ_UNCOMMITTED);
     }
 
     /** Ends in good order, if the machine lets it. */
