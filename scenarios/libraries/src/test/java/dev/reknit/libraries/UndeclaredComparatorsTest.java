@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Comparators and clocks of top-level classes, which are not woven because no field declares them. */
@@ -132,14 +133,22 @@ class UndeclaredComparatorsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void comparatorThatBecomesSaveable_isNotMistakenForTheNextOneOfItsField(Way way) throws Exception {
+    @CsvSource(delimiter = '|', textBlock = """
+            BUILD | (a, b) -> b.compareTo(a), (a, b) -> a.compareTo(b) | new Down(), (a, b) -> a.compareTo(b)
+            AGENT | new Down(), (a, b) -> a.compareTo(b)               | new Down(), new Up()
+            """)
+    void comparatorThatBecomesSaveable_isNotMistakenForAnotherOfItsField(Way way, String before, String after)
+            throws Exception {
         String shop = """
                 package com.acme;
                 import com.google.common.collect.*;
                 @Checkpointed
                 public class Shop {
-                    Multimap<String, String> index = TreeMultimap.create(%s, (a, b) -> a.compareTo(b));
+                    Multimap<String, String> index = TreeMultimap.create(%s);
+
+                    static class Up implements Comparator<String> {
+                        public int compare(String a, String b) { return a.compareTo(b); }
+                    }
 
                     static class Down implements Comparator<String> {
                         public int compare(String a, String b) { return b.compareTo(a); }
@@ -156,14 +165,14 @@ class UndeclaredComparatorsTest {
                         Runtime.getRuntime().halt(0);
                     }
                 }""";
-        Project lambdas = new Project(way, folder).module(shop.formatted("(a, b) -> b.compareTo(a)"));
-        assertThat(lambdas.run(MAIN, "a")).containsExactly("[a]");
+        Project former = new Project(way, folder).module(shop.formatted(before));
+        assertThat(former.run(MAIN, "a")).containsExactly("[a]");
 
-        assertThat(new Project(way, folder).module(shop.formatted("new Down()")).runDespiteErrors(MAIN, "b"))
+        assertThat(new Project(way, folder).module(shop.formatted(after)).runDespiteErrors(MAIN, "b"))
                 .singleElement()
                 .asString()
                 .contains("com.acme.Shop.index", "Restore the field");
-        assertThat(lambdas.run(MAIN, "b")).containsExactly("[b, a]");
+        assertThat(former.run(MAIN, "b")).containsExactly("[b, a]");
     }
 
     @ParameterizedTest

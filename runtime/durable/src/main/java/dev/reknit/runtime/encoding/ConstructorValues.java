@@ -147,14 +147,14 @@ public final class ConstructorValues {
         List<Object> unsaveable = within(value, isExcluded).stream()
                 .filter(each -> isUnsaveable(each) || isExcluded.test(each))
                 .toList();
-        // A class may have been unsaveable when the name was written. Its index is known only if it shifts no other
-        // one.
+        // A class may have been unsaveable when the name was written. Only the last index then has a certain meaning,
+        // since it has counted all the others.
         boolean isUnshifted = IntStream.range(0, unsaveable.size()).allMatch(i -> unsaveable.get(i) == all.get(i));
         for (int i = 0; i < all.size(); i++) {
             indexed.put(AMONG_ALL + i, all.get(i));
             if (i < unsaveable.size()) {
                 indexed.put(i, unsaveable.get(i));
-            } else if (isUnshifted && !wrapsAnother(all.get(i))) {
+            } else if (i == all.size() - 1 && isUnshifted && !wrapsAnother(all.get(i))) {
                 indexed.put(i, all.get(i));
             }
         }
