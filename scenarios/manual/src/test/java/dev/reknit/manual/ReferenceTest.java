@@ -129,6 +129,7 @@ class ReferenceTest {
             characters in a quorum value          | runtime.quorum.Quorum.LONGEST_VALUE
             events retained                       | runtime.jmx.LatestEvents.MAX_EVENTS
             objects that methods have returned    | runtime.durable.changes.WatchList.MAX_HANDED_OUT
+            within returned copies                | runtime.durable.changes.WatchList.MAX_CONTAINED_BYTES
             objects that calls have stored        | runtime.durable.changes.WatchList.MAX_ARGUMENTS
             bytes in those stored objects         | runtime.durable.changes.WatchList.MAX_ARGUMENT_BYTES
             elements of a watched                 | runtime.durable.changes.WatchList.MAX_ELEMENTS

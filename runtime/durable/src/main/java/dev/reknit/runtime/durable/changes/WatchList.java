@@ -15,6 +15,7 @@ import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
@@ -34,9 +35,11 @@ import org.jspecify.annotations.Nullable;
  *   <caption>Limits</caption>
  *   <tr><th>the part was</th><th>always checked by</th><th>afterwards, while among the last</th></tr>
  *   <tr><td>read from the state, or returned</td><td>the next call</td><td>{@value #MAX_HANDED_OUT}</td></tr>
+ *   <tr><td>within a returned copy</td><td>the next call</td>
+ *       <td>{@value #MAX_HANDED_OUT}, of up to {@value #MAX_CONTAINED_BYTES} bytes in all</td></tr>
  *   <tr><td>passed to a call</td><td>the next call</td>
  *       <td>{@value #MAX_ARGUMENTS}, of up to {@value #MAX_ARGUMENT_BYTES} bytes in all</td></tr>
- *   <tr><td>either, by a thread that is or will be in an atomic unit</td><td>that unit</td>
+ *   <tr><td>any of these, by a thread that is or will be in an atomic unit</td><td>that unit</td>
  *       <td>{@value #MAX_PER_THREAD} before the unit</td></tr>
  * </table>
  *
@@ -44,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchList {
     private static final int MAX_HANDED_OUT = 64;
+    private static final int MAX_CONTAINED_BYTES = 1 << 12;
     private static final int MAX_ARGUMENTS = 8;
     private static final int MAX_ARGUMENT_BYTES = 1 << 10;
     private static final int MAX_PER_THREAD = 16;
@@ -73,6 +77,12 @@ public final class WatchList {
 
     /** The last of {@link #handedOut}, or null if that is empty. */
     private volatile @Nullable Entry newest;
+
+    /**
+     * The parts within objects that were handed out, but are not in the state; oldest first. Callers rarely change them,
+     * so they displace no other part, and their size is limited.
+     */
+    private final Deque<Entry> contained = new ArrayDeque<>(0);
 
     /**
      * The watched arguments, oldest first. The table has no fingerprints of them, since they need not be in the state.
@@ -294,6 +304,19 @@ public final class WatchList {
             newest = handedOut.peekLast();
         }
         walk(parts, seen, table, to);
+        for (Entry each : contained) {
+            Object part = each.get();
+            if (part != null && seen.add(part)) {
+                to.accept(part);
+                if (trims) {
+                    // The consumer has just compared the part, unless it is large.
+                    each.bytes = isLarge(part) ? Integer.MAX_VALUE : table.printedBytes();
+                }
+            }
+        }
+        if (trims) {
+            trim(contained, MAX_HANDED_OUT, MAX_CONTAINED_BYTES);
+        }
     }
 
     /** Passes a part, and the untracked parts that it contains, to a consumer. */
@@ -321,7 +344,7 @@ public final class WatchList {
     }
 
     boolean hasHandedOut() {
-        return newest != null;
+        return newest != null || !contained.isEmpty();
     }
 
     public boolean isEmpty() {
@@ -355,31 +378,21 @@ public final class WatchList {
 
     /**
      * Drops the objects that were handed out, but that the last encoding did not reach: they are not in the state. The
-     * parts that such an object contains, such as the elements of a returned copy, stay watched. They count as the
-     * oldest, so that a large copy displaces no other part.
+     * parts that such an object contains, such as the elements of a returned copy, stay watched.
      */
     public void dropUnknown() {
         Deque<Object> dropped = takeUnknown();
         if (dropped != null && table.compares()) {
             Set<Object> seen = identitySet();
             seen.addAll(dropped);
-            Consumer<Object> follow = inner -> {
-                if (table.isKnown(inner)) {
-                    addAsOldest(inner);
-                } else if (seen.add(inner)) {
-                    dropped.add(inner);
+            List<Entry> found = new ArrayList<>();
+            walk(dropped, seen, table, each -> {
+                if (table.isKnown(each) && table.changesUnnoticed(each)) {
+                    found.add(new Entry(each));
                 }
-            };
-            while (!dropped.isEmpty()) {
-                table.forEachCompared(dropped.remove(), follow);
-            }
-        }
-    }
-
-    private void addAsOldest(Object part) {
-        synchronized (handedOut) {
-            handedOut.addFirst(new Entry(part));
-            newest = handedOut.peekLast();
+            });
+            contained.removeIf(each -> each.refersTo(null) || seen.contains(each.get()));
+            contained.addAll(found);
         }
     }
 

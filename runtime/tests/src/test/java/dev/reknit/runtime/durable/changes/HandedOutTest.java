@@ -7,6 +7,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.Folder;
@@ -157,11 +158,28 @@ class HandedOutTest {
                 shop -> {
                     IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"a"}));
                     checkpointAndLookAgain(shop);
+                    shop.firstRows(100);
                     List<String[]> copy = shop.firstRows(2);
                     IntStream.range(0, 3).forEach(any -> shop.keep(new String[] {"b"}));
                     return copy;
                 },
                 copy -> copy.get(1)[0] = "changed");
+    }
+
+    @Test
+    void largePartOfAReturnedCopy_isComparedByTheNextCallOnly() {
+        try (World world = new World(disk)) {
+            Shop shop = new Shop();
+            IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"a".repeat(5_000)}));
+            checkpointAndLookAgain(shop);
+            WatchList watched = DurableObject.of(shop).unsaved().watchList();
+            shop.firstRows(2);
+            assertThat(watched.hasHandedOut()).isTrue();
+
+            shop.sync();
+
+            assertThat(watched.hasHandedOut()).isFalse();
+        }
     }
 
     @Test
