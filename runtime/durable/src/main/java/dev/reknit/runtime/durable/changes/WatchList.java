@@ -75,6 +75,10 @@ public final class WatchList {
     @GuardedBy("handedOut")
     private int compactAt = MAX_HANDED_OUT;
 
+    /** The number of additions to {@link #handedOut}; wraps around. */
+    @GuardedBy("handedOut")
+    private int additions;
+
     /** The last of {@link #handedOut}, or null if that is empty. */
     private volatile @Nullable Entry newest;
 
@@ -188,6 +192,7 @@ public final class WatchList {
             Entry entry = new Entry(part);
             handedOut.add(entry);
             newest = entry;
+            additions++;
             if (handedOut.size() > compactAt) {
                 compact(identitySet());
                 compactAt = Math.max(MAX_HANDED_OUT, 2 * handedOut.size());
@@ -489,26 +494,34 @@ public final class WatchList {
 
     /**
      * Returns a consumer for the changed parts that a checkpoint finds. The consumer warns about changes that no call
-     * would have detected.
+     * would have detected. If another thread obtains a part meanwhile, the consumer cannot tell, and does not warn.
      */
     Consumer<Object> lateChangeReporter() {
         if (searches == MAX_SEARCHES || table.comparesLittle()) {
             return any -> {};
         }
         Set<Object> watched = identitySet();
+        int[] known = {0};
         return part -> {
             if (searches == MAX_SEARCHES) {
                 return;
             }
             if (watched.isEmpty()) {
+                known[0] = additions();
                 arguments.forEach(each -> watched.add(each.get()));
                 forEachHandedOut(false, watched::add);
             }
-            if (!watched.contains(part)) {
+            if (!watched.contains(part) && known[0] == additions()) {
                 searches++;
                 reportLate(part);
             }
         };
+    }
+
+    private int additions() {
+        synchronized (handedOut) {
+            return additions;
+        }
     }
 
     private void reportLate(Object part) {

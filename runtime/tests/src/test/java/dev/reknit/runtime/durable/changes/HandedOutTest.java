@@ -182,6 +182,23 @@ class HandedOutTest {
         }
     }
 
+    /** Other threads can obtain and change parts while a checkpoint compares them. */
+    @Test
+    void partThatIsHandedOutDuringTheComparison_isNotReportedAsLate() {
+        try (World world = new World(disk)) {
+            Shop shop = new Shop();
+            IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"a"}));
+            checkpointAndLookAgain(shop);
+            Consumer<Object> changed =
+                    DurableObject.of(shop).unsaved().watchList().lateChangeReporter();
+
+            changed.accept(shop.row(1));
+            changed.accept(shop.row(2));
+
+            assertThat(lateFinds(world)).isEmpty();
+        }
+    }
+
     @Test
     void partsOfALargeCopy_doNotDisplaceAReturnedPart() {
         assertIsSafe(
