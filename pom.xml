@@ -394,11 +394,16 @@
                     <artifactId>maven-jar-plugin</artifactId>
                     <version>3.5.1</version>
                     <configuration>
+                        <!-- Otherwise the jar of an unchanged module would keep an earlier commit. -->
+                        <forceCreation>true</forceCreation>
                         <archive>
                             <manifest>
                                 <!-- The bean of the runtime tells its version. -->
                                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
                             </manifest>
+                            <manifestEntries>
+                                <Implementation-Build>${reknit.commit}</Implementation-Build>
+                            </manifestEntries>
                         </archive>
                     </configuration>
                 </plugin>
@@ -617,6 +622,50 @@
                 <module>benchmarks</module>
             </modules>
         </profile>
+        <!-- The commit for the manifests. Sources that are unpacked inside another repository must not get its commit. -->
+        <profile>
+            <id>git</id>
+            <activation>
+                <file>
+                    <exists>${maven.multiModuleProjectDirectory}/.git</exists>
+                </file>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>buildnumber-maven-plugin</artifactId>
+                        <version>3.3.1</version>
+                        <executions>
+                            <execution>
+                                <id>commit</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>create</goal>
+                                </goals>
+                                <configuration>
+                                    <skip>${unpublished}</skip>
+                                    <urlScm>scm:git:file://.</urlScm>
+                                    <buildNumberPropertyName>reknit.commit</buildNumberPropertyName>
+                                    <revisionOnScmFailure>unknown</revisionOnScmFailure>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <id>no-git</id>
+            <activation>
+                <file>
+                    <missing>${maven.multiModuleProjectDirectory}/.git</missing>
+                </file>
+            </activation>
+            <properties>
+                <reknit.commit>unknown</reknit.commit>
+            </properties>
+        </profile>
         <!-- The Gradle plugin is compiled against an installed Gradle, whose API is not in Maven Central. -->
         <profile>
             <id>gradle</id>
@@ -744,7 +793,9 @@
                         <configuration>
                             <skip>${unpublished}</skip>
                             <doclint>none</doclint>
-                            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+                            <!-- The plugin would also document the packages that only Reknit's modules may read. Their
+                                 signatures name types within records of other packages, on which JDK 17's javadoc crashes. -->
+                            <excludePackageNames>*.internal:*.internal.*:*.runtime.client:*.durable.shared:*.encoding.types</excludePackageNames>
                             <use>false</use>
                             <quiet>true</quiet>
                             <detectOfflineLinks>false</detectOfflineLinks>

@@ -125,6 +125,7 @@
                                         <Main-Class>dev.reknit.cli.Reknit</Main-Class>
                                         <Implementation-Title>Reknit command line</Implementation-Title>
                                         <Implementation-Version>${project.version}</Implementation-Version>
+                                        <Implementation-Build>${reknit.commit}</Implementation-Build>
                                     </manifestEntries>
                                 </transformer>
                             </transformers>

@@ -36,7 +36,9 @@ import dev.reknit.cli.command.VerifyCommand;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.internal.ReleaseName;
 import dev.reknit.runtime.store.FileOwners;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -187,12 +189,11 @@ public final class Reknit {
         private boolean verbose;
     }
 
-    /** Reads the version from the jar. */
+    /** Reads the version and the commit from the jar. */
     static final class Version implements IVersionProvider {
         @Override
-        public String[] getVersion() {
-            String version = Reknit.class.getPackage().getImplementationVersion();
-            return new String[] {"reknit " + (version == null ? "(unpacked)" : version)};
+        public String[] getVersion() throws IOException {
+            return new String[] {"reknit " + ReleaseName.of(Reknit.class)};
         }
     }
 }

@@ -2,6 +2,8 @@ package dev.reknit.agent.command;
 
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.internal.ReleaseName;
+import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -52,12 +54,11 @@ public final class Main {
         }
     }
 
-    /** Reads the version from the jar. */
+    /** Reads the version and the commit from the jar. */
     static final class Version implements IVersionProvider {
         @Override
-        public String[] getVersion() {
-            String version = Main.class.getPackage().getImplementationVersion();
-            return new String[] {"reknit-agent " + (version == null ? "(unpacked)" : version)};
+        public String[] getVersion() throws IOException {
+            return new String[] {"reknit-agent " + ReleaseName.of(Main.class)};
         }
     }
 }
