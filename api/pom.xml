@@ -9,9 +9,11 @@
 
     <artifactId>reknit-api-check</artifactId>
     <name>Reknit: API compatibility check</name>
-    <description>Compares the artifacts with the signatures of earlier releases.</description>
+    <description>Compares the artifacts with the signatures and the behaviour of earlier releases.</description>
 
     <properties>
+        <unit.phase>none</unit.phase>
+        <integration.groups>!smoke</integration.groups>
         <unpublished>true</unpublished>
     </properties>
 
@@ -101,6 +103,16 @@
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
             <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>junit-jupiter</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.assertj</groupId>
+            <artifactId>assertj-core</artifactId>
+            <scope>test</scope>
         </dependency>
     </dependencies>
 

@@ -1,0 +1,37 @@
+# Functions of the scripts that build or test releases. They run in the root of the checkout.
+
+# has_commit COMMIT: fails in a source archive or a shallow clone.
+has_commit() {
+    [ -e .git ] && git cat-file -e "$1^{commit}" 2>/dev/null
+}
+
+# extract COMMIT FOLDER: replaces the folder by the files of the commit.
+extract() {
+    rm -rf "$2"
+    mkdir -p "$2"
+    git archive "$1" | tar -x -C "$2"
+}
+
+# isolated_repository FOLDER: creates a local Maven repository that shares everything but Reknit with the user's.
+isolated_repository() {
+    local shared=$HOME/.m2/repository each
+    rm -rf "$1"
+    mkdir -p "$1/dev"
+    for each in "$shared"/* "$shared"/dev/*; do
+        case ${each#"$shared"/} in
+            dev | dev/reknit) ;;
+            *) [ ! -d "$each" ] || ln -s "$each" "$1/${each#"$shared"/}" ;;
+        esac
+    done
+}
+
+# logged FILE COMMAND...: writes the output of the command to the file, and prints its errors if it fails.
+logged() {
+    local log=$1
+    shift
+    "$@" >"$log" 2>&1 || {
+        tail -n 60 "$log" >&2
+        echo "The whole output is in $log." >&2
+        return 1
+    }
+}

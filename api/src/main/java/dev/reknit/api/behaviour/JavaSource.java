@@ -1,0 +1,141 @@
+package dev.reknit.api.behaviour;
+
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.IdentifierTree;
+import com.sun.source.tree.ImportTree;
+import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MemberSelectTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.TreeScanner;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+
+/** A source file of a test or a fixture, with the names that it refers to. */
+final class JavaSource {
+    private final String path;
+    private final Set<String> references = new HashSet<>();
+    private final Set<String> strings = new HashSet<>();
+
+    private JavaSource(String path, CompilationUnitTree unit) {
+        this.path = path;
+        Names names = new Names();
+        names.packages.add(String.valueOf(unit.getPackageName()));
+        names.scan(unit, null);
+        names.simple.removeAll(names.declared);
+        for (String each : names.packages) {
+            names.simple.forEach(name -> references.add(each + "." + name));
+        }
+    }
+
+    /** Parses files, given relative to the root of a checkout. */
+    static List<JavaSource> parse(Path root, List<String> paths) throws IOException {
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+            var units = files.getJavaFileObjectsFromPaths(
+                    paths.stream().map(root::resolve).toList());
+            JavacTask task = (JavacTask) compiler.getTask(null, files, null, List.of("-proc:none"), null, units);
+            List<JavaSource> sources = new ArrayList<>();
+            for (CompilationUnitTree each : task.parse()) {
+                sources.add(new JavaSource(
+                        root.relativize(files.asPath(each.getSourceFile())).toString(), each));
+            }
+            return sources;
+        }
+    }
+
+    static String moduleOf(String path) {
+        return path.substring(0, path.indexOf("/src/"));
+    }
+
+    static String typeOf(String path) {
+        return path.replaceFirst(".*?/src/\\w+/\\w+/(.*)\\.java", "$1").replace('/', '.');
+    }
+
+    String path() {
+        return path;
+    }
+
+    String module() {
+        return moduleOf(path);
+    }
+
+    String type() {
+        return typeOf(path);
+    }
+
+    /** Returns whether Surefire or Failsafe runs a class of this name. */
+    boolean isTest() {
+        return path.matches(".*/src/test/.*(Test|Tests|IT)\\.java");
+    }
+
+    /** Returns every qualified name that a name in the file could stand for. Most of them name no type. */
+    Set<String> references() {
+        return references;
+    }
+
+    /** Returns the string literals, by which a test may name a class or a page. */
+    Set<String> strings() {
+        return strings;
+    }
+
+    private final class Names extends TreeScanner<Void, Void> {
+        final Set<String> packages = new HashSet<>();
+        final Set<String> simple = new HashSet<>();
+        final Set<String> declared = new HashSet<>();
+
+        @Override
+        public Void visitImport(ImportTree tree, Void unused) {
+            if (tree.getQualifiedIdentifier() instanceof MemberSelectTree name) {
+                declared.add(name.getIdentifier().toString());
+                if (name.getIdentifier().contentEquals("*")) {
+                    packages.add(name.getExpression().toString());
+                }
+            }
+            return super.visitImport(tree, unused);
+        }
+
+        @Override
+        public Void visitClass(ClassTree tree, Void unused) {
+            declared.add(tree.getSimpleName().toString());
+            return super.visitClass(tree, unused);
+        }
+
+        @Override
+        public Void visitIdentifier(IdentifierTree tree, Void unused) {
+            simple.add(tree.getName().toString());
+            return super.visitIdentifier(tree, unused);
+        }
+
+        @Override
+        public Void visitMemberSelect(MemberSelectTree tree, Void unused) {
+            if (isName(tree)) {
+                references.add(tree.toString());
+            }
+            return super.visitMemberSelect(tree, unused);
+        }
+
+        @Override
+        public Void visitLiteral(LiteralTree tree, Void unused) {
+            if (tree.getValue() instanceof String value) {
+                strings.add(value);
+            }
+            return super.visitLiteral(tree, unused);
+        }
+
+        private static boolean isName(Tree tree) {
+            return tree instanceof MemberSelectTree select
+                    ? isName(select.getExpression())
+                    : tree instanceof IdentifierTree;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package dev.reknit.api.behaviour;
+
+import dev.reknit.api.SupportedTypes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The tests and fixtures in the checkout of a release, and the references between them. */
+final class ReleaseSources {
+    private static final Pattern TEST_FILE =
+            Pattern.compile("(?!.*/src/it/)(.*/src/test|(scenarios|samples)/.*/src/main)/.*");
+    private static final Pattern COMPILED = Pattern.compile(".*/src/\\w+/(java\\d*|shared)/.*\\.java");
+    private static final String COMMAND_LINE = "dev.reknit.cli.Reknit";
+
+    private final Path root;
+    private final List<String> testFiles = new ArrayList<>();
+    private final List<String> pages = new ArrayList<>();
+    private final Set<String> unexportedTypes = new HashSet<>();
+    private final List<JavaSource> sources;
+    private final Map<JavaSource, List<JavaSource>> uses = new HashMap<>();
+
+    ReleaseSources(Path root) throws IOException {
+        this.root = root;
+        SupportedTypes exported = SupportedTypes.read(root.resolve("api/types.txt"));
+        try (Stream<Path> files = Files.walk(root)) {
+            files.filter(Files::isRegularFile)
+                    .sorted()
+                    .forEach(each -> add(root.relativize(each).toString(), exported));
+        }
+        sources = JavaSource.parse(
+                root, testFiles.stream().filter(COMPILED.asMatchPredicate()).toList());
+        Map<String, List<JavaSource>> byType = sources.stream().collect(Collectors.groupingBy(JavaSource::type));
+        for (JavaSource source : sources) {
+            uses.put(
+                    source,
+                    Stream.concat(source.references().stream(), source.strings().stream())
+                            .flatMap(name -> nearest(source, byType.getOrDefault(name, List.of())).stream())
+                            .toList());
+        }
+    }
+
+    private void add(String path, SupportedTypes exported) {
+        if (TEST_FILE.matcher(path).matches()) {
+            testFiles.add(path);
+        } else if (path.endsWith(".md")) {
+            pages.add(path);
+        } else if (COMPILED.matcher(path).matches() && !exported.lists(JavaSource.typeOf(path))) {
+            unexportedTypes.add(JavaSource.typeOf(path));
+        }
+    }
+
+    /** Several modules may have a fixture of one name. */
+    private static List<JavaSource> nearest(JavaSource user, List<JavaSource> namesakes) {
+        List<JavaSource> own = namesakes.stream()
+                .filter(each -> each.module().equals(user.module()))
+                .toList();
+        return own.isEmpty() ? namesakes : own;
+    }
+
+    List<JavaSource> all() {
+        return sources;
+    }
+
+    /** Returns whether a file names only exported types, or runs the command line. Its fixtures may use any type. */
+    boolean usesProductFromOutside(JavaSource source) {
+        return Collections.disjoint(source.references(), unexportedTypes)
+                || withFixtures(List.of(source)).stream()
+                        .anyMatch(each -> each.references().contains(COMMAND_LINE));
+    }
+
+    /** Returns the given files and all that they refer to, directly or not. */
+    Set<JavaSource> withFixtures(Collection<JavaSource> starts) {
+        Set<JavaSource> reached = new HashSet<>();
+        starts.forEach(each -> reach(each, reached));
+        return reached;
+    }
+
+    private void reach(JavaSource source, Set<JavaSource> reached) {
+        if (reached.add(source)) {
+            uses.getOrDefault(source, List.of()).forEach(each -> reach(each, reached));
+        }
+    }
+
+    /**
+     * Returns the tests that another checkout does not have in the same form, with the same fixtures and pages. A file
+     * that no test refers to, such as a resource, counts as a fixture of all tests of its module.
+     */
+    Set<JavaSource> testsChangedIn(Path current) throws IOException {
+        List<JavaSource> tests = sources.stream().filter(JavaSource::isTest).toList();
+        Set<String> files = changed(testFiles, current);
+        Set<String> changedPages = changed(pages, current);
+        Set<String> unreferenced = new HashSet<>(files);
+        withFixtures(tests).forEach(each -> unreferenced.remove(each.path()));
+        Set<String> modules = unreferenced.stream().map(JavaSource::moduleOf).collect(Collectors.toSet());
+        return tests.stream()
+                .filter(test -> modules.contains(test.module())
+                        || withFixtures(List.of(test)).stream()
+                                .anyMatch(each -> files.contains(each.path()) || namesAny(each, changedPages)))
+                .collect(Collectors.toSet());
+    }
+
+    private Set<String> changed(List<String> paths, Path current) throws IOException {
+        Set<String> changed = new HashSet<>();
+        for (String each : paths) {
+            if (!Files.exists(current.resolve(each))
+                    || Files.mismatch(root.resolve(each), current.resolve(each)) >= 0) {
+                changed.add(each);
+            }
+        }
+        return changed;
+    }
+
+    private static boolean namesAny(JavaSource source, Set<String> pages) {
+        return source.strings().stream()
+                .filter(each -> each.endsWith(".md"))
+                .anyMatch(name -> pages.stream().anyMatch(page -> page.endsWith(name.replace("../", ""))));
+    }
+}
