@@ -4,6 +4,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.loaded.LoadedRefusals;
 import dev.reknit.weaver.loaded.LoadedRewriter;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -15,6 +16,7 @@ import dev.reknit.weaver.rewrite.ClassRewriter;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.select.Configured;
 import dev.reknit.weaver.select.Durability;
+import dev.reknit.weaver.select.MethodPlan;
 import dev.reknit.weaver.select.PolicyAnnotation;
 import dev.reknit.weaver.select.Rules;
 import dev.reknit.weaver.select.Selection;
@@ -183,6 +185,10 @@ public final class Weaver {
         problems.addAll(outdated(plan, classFile, nest, index));
         if (plan.durable() != null && nest != null) {
             Reflection.warning(plan.type(), nest).ifPresent(problems::add);
+        }
+        if (hints && ownership != null && (nest != null || Application.isWovenAsState(plan.type()))) {
+            boolean isOwner = plan.durable() != null || plan.methods().stream().anyMatch(MethodPlan::hasState);
+            report = report.withRoles(ownership.roles(plan.type(), isOwner));
         }
         return report.withProblems(problems);
     }

@@ -1,8 +1,8 @@
 package dev.reknit.spring;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.Ephemeral;
 import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
@@ -32,9 +32,7 @@ record DurableFields(ConfigurableListableBeanFactory beans) {
             }
             if (field.isAnnotationPresent(AssumedBean.class)) {
                 requireBeans(field, value);
-            } else if (!field.isAnnotationPresent(Ephemeral.class)
-                    && !Modifier.isTransient(field.getModifiers())
-                    && isData(value)) {
+            } else if (DeclaredField.role(field).isSaved() && isData(value)) {
                 Host.keepAsState(value);
             }
         });

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.model;
 
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.util.List;
 import java.util.Optional;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -17,13 +18,42 @@ public record FieldModel(
         String descriptor,
         @Nullable String signature,
         @Nullable Object constant,
-        List<AnnotationModel> annotations) {
-    /** Whether it is static. */
+        List<AnnotationModel> annotations)
+        implements FieldRole.Declaration {
+
+    /** Returns the role that the field has in a woven class. */
+    public FieldRole role() {
+        return FieldRole.of(this, null);
+    }
+
+    @Override
+    public boolean isGenerated() {
+        int hidden = Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
+        return (access & hidden) == hidden;
+    }
+
+    @Override
+    public boolean isInjected() {
+        return InjectedFields.isMarked(this);
+    }
+
+    @Override
+    public boolean isEphemeral() {
+        return annotation("Ldev/reknit/Ephemeral;").isPresent();
+    }
+
+    @Override
+    public boolean isPool() {
+        return annotation(Marks.REDUNDANT).isPresent();
+    }
+
+    @Override
     public boolean isStatic() {
         return (access & Opcodes.ACC_STATIC) != 0;
     }
 
     /** Whether it is a transient instance field that weaving has not added. */
+    @Override
     public boolean isTransient() {
         return !isStatic() && (access & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_TRANSIENT;
     }

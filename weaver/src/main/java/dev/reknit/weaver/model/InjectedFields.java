@@ -86,7 +86,8 @@ public final class InjectedFields {
     }
 
     private static boolean isInjected(FieldModel field, ClassModel type) {
-        if ((field.access() & (Opcodes.ACC_STATIC | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC)) != 0
+        if (!field.role().isSaved()
+                || (field.access() & Opcodes.ACC_SYNTHETIC) != 0
                 || hasAny(field.annotations(), List.of(Marks.PACKAGE))
                 || !mayBeBean(field)) {
             return false;
@@ -153,6 +154,12 @@ public final class InjectedFields {
             }
         }
         return false;
+    }
+
+    /** Returns whether a field was found to be injected, now or when its class was woven. */
+    static boolean isMarked(FieldModel field) {
+        return field.annotation(EPHEMERAL).orElse(null) == IMPLIED
+                || field.annotation(ASSUMED_BEAN).isPresent();
     }
 
     /** Writes the implied {@code @Ephemeral} annotation to a field of the woven class, where the runtime reads it. */

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.report;
 
+import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param state the fields of its objects that checkpointed calls restore, and how; empty if none do
  * @param durable the durability settings; null if the class is not durable
  * @param declared the abstract methods of an interface, whose policies apply to its implementations
+ * @param roles the instance fields that {@code state} omits, and the fields of the unwoven classes in the state
  */
 public record ClassReport(
         String className,
@@ -28,7 +30,29 @@ public record ClassReport(
         Set<String> rules,
         List<StateField> state,
         @Nullable DurableObjects durable,
-        List<Guarded> declared) {
+        List<Guarded> declared,
+        List<Role> roles) {
+
+    /** The role of a field. The name of another class's field begins with the name of that class. */
+    public record Role(String field, FieldRole role) {}
+
+    /** Creates a report without roles. */
+    public ClassReport(
+            String className,
+            List<Guarded> guards,
+            List<Problem> problems,
+            Set<String> rules,
+            List<StateField> state,
+            @Nullable DurableObjects durable,
+            List<Guarded> declared) {
+        this(className, guards, problems, rules, state, durable, declared, List.of());
+    }
+
+    /** Returns a copy with different roles. */
+    public ClassReport withRoles(List<Role> others) {
+        return new ClassReport(className, guards, problems, rules, state, durable, declared, others);
+    }
+
     /** Creates the report of a class without abstract guarded methods. */
     public ClassReport(
             String className,
@@ -47,7 +71,7 @@ public record ClassReport(
 
     /** Returns a copy with different problems. */
     public ClassReport withProblems(List<Problem> others) {
-        return new ClassReport(className, guards, others, rules, state, durable, declared);
+        return new ClassReport(className, guards, others, rules, state, durable, declared, roles);
     }
 
     /** Makes defensive copies of the collections. */
@@ -57,11 +81,17 @@ public record ClassReport(
         declared = List.copyOf(declared);
         problems = List.copyOf(new LinkedHashSet<>(problems));
         state = List.copyOf(state);
+        roles = List.copyOf(roles);
     }
 
     /** Whether there is nothing to report. */
     boolean isEmpty() {
-        return guards.isEmpty() && declared.isEmpty() && problems.isEmpty() && state.isEmpty() && durable == null;
+        return guards.isEmpty()
+                && declared.isEmpty()
+                && problems.isEmpty()
+                && state.isEmpty()
+                && roles.isEmpty()
+                && durable == null;
     }
 
     /**

@@ -46,6 +46,9 @@ final class JsonReport {
         if (!report.state().isEmpty()) {
             object.put("state", report.state().stream().map(JsonReport::of).toList());
         }
+        if (!report.roles().isEmpty()) {
+            object.put("roles", report.roles().stream().map(JsonReport::of).toList());
+        }
         object.put("problems", report.problems().stream().map(JsonReport::of).toList());
         return object;
     }
@@ -79,6 +82,14 @@ final class JsonReport {
         object.put("field", field.name());
         object.put("handling", field.handling().name().toLowerCase(Locale.ROOT));
         putIfKnown(object, "reason", field.reason());
+        return object;
+    }
+
+    private static Map<String, Object> of(ClassReport.Role field) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        object.put("field", field.field());
+        object.put("role", field.role().label());
+        object.put("reason", field.role().reason());
         return object;
     }
 

@@ -23,6 +23,7 @@ final class TextReport {
                 .filter(each -> !each.guards().isEmpty()
                         || !each.declared().isEmpty()
                         || !each.state().isEmpty()
+                        || !each.roles().isEmpty()
                         || each.durable() != null)
                 .forEach(this::plans);
         problems("Refused", report, Severity.ERROR);
@@ -44,6 +45,9 @@ final class TextReport {
         }
         report.declared().forEach(each -> line("  abstract: " + each.member() + "  " + plan(each)));
         state(report.state());
+        report.roles()
+                .forEach(each -> line("  " + each.role().label() + ": " + each.field() + " ("
+                        + each.role().reason() + ")"));
         line("");
     }
 

@@ -1,16 +1,22 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.UnwovenClasses;
+import dev.reknit.weaver.check.state.UnwovenHolder;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.Origin;
+import dev.reknit.weaver.report.ClassReport.Role;
 import dev.reknit.weaver.report.StateField;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +48,25 @@ final class Accounts {
                     type, Set.of(String.valueOf(copied.get().constant()).split(",")));
         }
         return checkpointed ? account.ofCopied(type, whyNot(type)) : List.of();
+    }
+
+    /** Returns the roles of a class's fields that are not state, and of all fields of the unwoven ones among its parts. */
+    List<Role> roles(ClassModel type, Set<String> parts, LibraryClasses libraries) {
+        List<Role> roles = new ArrayList<>();
+        type.fields().stream()
+                .filter(each -> !State.has(each))
+                .forEach(each -> roles.add(new Role(each.name(), each.role())));
+        for (String name : new TreeSet<>(parts)) {
+            if (libraries.contains(name) && !Application.isKnownLibrary(name)) {
+                ClassModel part = index.find(name).orElseThrow();
+                index.withSuperclasses(part).stream()
+                        .flatMap(each -> each.fields().stream())
+                        .forEach(each -> roles.add(new Role(
+                                part.binaryName() + '.' + each.name(), UnwovenHolder.role(each, part, index))));
+            }
+        }
+        roles.removeIf(each -> each.role() == FieldRole.STATIC || each.role() == FieldRole.GENERATED);
+        return roles;
     }
 
     private String whyNot(ClassModel type) {

@@ -9,6 +9,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.StateField;
 import dev.reknit.weaver.track.NestMembers.Member;
 import java.util.HashSet;
@@ -359,6 +360,11 @@ public final class TrackingDecisions {
      */
     public List<StateField> account(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
         return accounts.of(type, nest, checkpointed);
+    }
+
+    /** Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods. */
+    public List<ClassReport.Role> roles(ClassModel type, boolean isOwner) {
+        return accounts.roles(type, isOwner ? StateTypes.of(type, index).declared() : Set.of(), types.libraries());
     }
 
     /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.AfterRecovery;
-import dev.reknit.Ephemeral;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.types.ElementTypes;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
@@ -12,6 +11,7 @@ import dev.reknit.runtime.encoding.types.TypeArguments;
 import dev.reknit.runtime.encoding.types.Variable;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -63,7 +63,7 @@ public final class Settling {
         for (Class<?> each = type; hasSavedFields(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if (isUnsavedNumber(field) && FieldsSerializer.isDropped(field, type)) {
+                if (isAssignableNumber(field) && FieldsSerializer.isDropped(field, type)) {
                     field.setAccessible(true);
                     numbers.add(field);
                 }
@@ -96,15 +96,13 @@ public final class Settling {
 
     @Internal
     public static boolean isSaved(Field field) {
-        return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                && !field.isAnnotationPresent(Ephemeral.class);
+        return DeclaredField.role(field).isSaved();
     }
 
-    private static boolean isUnsavedNumber(Field field) {
+    private static boolean isAssignableNumber(Field field) {
         return (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0
                 && !field.isSynthetic()
-                && (field.getType() == int.class || field.getType() == Integer.class)
-                && (Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class));
+                && (field.getType() == int.class || field.getType() == Integer.class);
     }
 
     /** Resets the unsaved integer fields, which may cache a hash code. Returns whether any of them was set. */

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.io.ObjectStreamClass;
 import java.io.ObjectStreamField;
 import java.io.Serializable;
@@ -97,6 +99,13 @@ public final class CapturableTypes {
     /** Returns whether a class is not woven as state, so that its transient fields may hold data. */
     public static boolean isLibrary(Class<?> type) {
         return Libraries.isLibrary(type);
+    }
+
+    /** Returns the role of a field in an object of the given class, woven or not. */
+    @Internal
+    @SuppressWarnings("exports") // Only Reknit's modules call this.
+    public static FieldRole role(Field field, Class<?> type) {
+        return Libraries.role(field, type);
     }
 
     /** Returns whether a class belongs to a library, or inherits fields from one. */

@@ -87,7 +87,8 @@ final class CaptureLayouts {
                     .toList();
             extended |= !logged.woven();
             List<Field> transients = Arrays.stream(each.getDeclaredFields())
-                    .filter(field -> Libraries.isTransientState(field, type)
+                    .filter(field -> !FollowedFields.isState(field)
+                            && FollowedFields.isStateOf(type, field)
                             && !Libraries.isCompiledWith(field.getDeclaringClass(), woven.lookupClass()))
                     .toList();
             try {

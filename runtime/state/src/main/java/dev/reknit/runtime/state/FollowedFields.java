@@ -1,10 +1,7 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.Ephemeral;
-import dev.reknit.Redundant;
-import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 
 /**
  * Decides which fields the traversals of this package follow. {@link DeepCopy} has its own rules, because verification
@@ -15,16 +12,12 @@ final class FollowedFields {
 
     /** Returns whether a field is state by its declaration. */
     static boolean isState(Field field) {
-        return !Modifier.isStatic(field.getModifiers())
-                && !Modifier.isTransient(field.getModifiers())
-                && !field.isAnnotationPresent(Ephemeral.class)
-                && !field.isAnnotationPresent(Redundant.class)
-                && !field.getName().startsWith(GuardedMethod.BODY_PREFIX);
+        return DeclaredField.role(field).isRolledBack();
     }
 
     /** Returns whether a field is state in the objects of a class, which may be true of a library's transient field. */
     static boolean isStateOf(Class<?> type, Field field) {
-        return isState(field) || Libraries.isTransientState(field, type);
+        return Libraries.role(field, type).isRolledBack();
     }
 
     /** Returns whether a field may refer to a mutable object, whether or not the field is state. */

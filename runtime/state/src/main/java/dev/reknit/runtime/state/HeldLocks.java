@@ -1,9 +1,7 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.Ephemeral;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
-import dev.reknit.Redundant;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
@@ -395,11 +393,7 @@ public abstract class HeldLocks {
     }
 
     private static boolean isState(Field field) {
-        int modifiers = field.getModifiers();
-        if ((modifiers & (Modifier.STATIC | Modifier.TRANSIENT)) != 0
-                || field.isSynthetic()
-                || field.isAnnotationPresent(Ephemeral.class)
-                || field.isAnnotationPresent(Redundant.class)) {
+        if (field.isSynthetic() || !FollowedFields.isState(field)) {
             return false;
         }
         Class<?> type = field.getType();
@@ -407,6 +401,6 @@ public abstract class HeldLocks {
                 || type.isEnum()
                 || type == String.class
                 || type.isAnnotationPresent(dev.reknit.Checkpointed.class);
-        return !(Modifier.isFinal(modifiers) && isConstant);
+        return !(Modifier.isFinal(field.getModifiers()) && isConstant);
     }
 }

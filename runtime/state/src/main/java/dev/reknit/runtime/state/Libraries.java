@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.Ephemeral;
-import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.io.Externalizable;
 import java.io.Serializable;
 import java.lang.reflect.Field;
@@ -87,28 +87,43 @@ final class Libraries {
         return WITH_STATE.get(type);
     }
 
-    /** Returns whether a field is state although it is transient, in an object of the given class. */
-    static boolean isTransientState(Field field, Class<?> type) {
-        return (field.getModifiers() & (Modifier.TRANSIENT | Modifier.STATIC)) == Modifier.TRANSIENT
-                && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)
-                && !field.isAnnotationPresent(Ephemeral.class)
-                && (isLibrary(type) || isLibrary(field.getDeclaringClass()))
-                && (!dropsTransients(type) || CapturableTypes.isPersistent(field));
+    /** Returns the role of a field in an object of the given class. */
+    static FieldRole role(Field field, Class<?> type) {
+        return FieldRole.of(new DeclaredField(field), new LoadedHolder(field, type));
     }
 
-    /**
-     * Returns whether a serializable class writes only its non-transient fields, as a proxy does. Such a class keeps
-     * caches and services, not state, in its transient fields.
-     */
-    private static boolean dropsTransients(Class<?> type) {
-        return Serializable.class.isAssignableFrom(type)
-                && !Externalizable.class.isAssignableFrom(type)
-                && !Collection.class.isAssignableFrom(type)
-                && !Map.class.isAssignableFrom(type)
-                && Stream.<Class<?>>iterate(type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
-                        .flatMap(each -> Stream.of(each.getDeclaredMethods()))
-                        .noneMatch(each -> each.getName().equals("writeObject")
-                                || each.getName().equals("writeReplace"));
+    private record LoadedHolder(Field field, Class<?> type) implements FieldRole.Holder {
+        @Override
+        public boolean isWoven() {
+            return !isLibrary(type);
+        }
+
+        @Override
+        public boolean isDeclarerWoven() {
+            return !isLibrary(field.getDeclaringClass());
+        }
+
+        @Override
+        public boolean isSerializable() {
+            return Serializable.class.isAssignableFrom(type);
+        }
+
+        @Override
+        public boolean writesContents() {
+            return Externalizable.class.isAssignableFrom(type)
+                    || Collection.class.isAssignableFrom(type)
+                    || Map.class.isAssignableFrom(type)
+                    || Stream.<Class<?>>iterate(
+                                    type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
+                            .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                            .anyMatch(each -> each.getName().equals("writeObject")
+                                    || each.getName().equals("writeReplace"));
+        }
+
+        @Override
+        public boolean listsField() {
+            return CapturableTypes.isPersistent(field);
+        }
     }
 
     /**

@@ -5,11 +5,9 @@ import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.Set;
 import java.util.TreeSet;
-import net.bytebuddy.jar.asm.Opcodes;
 
 /** Determines which fields belong to an object's state. */
 public final class State {
-    static final String EPHEMERAL = "Ldev/reknit/Ephemeral;";
 
     private State() {}
 
@@ -27,10 +25,7 @@ public final class State {
 
     /** Returns whether a field is captured with its object. A {@code @Redundant} field, which Reknit fills, is not. */
     public static boolean has(FieldModel field) {
-        return !field.isStatic()
-                && (field.access() & Opcodes.ACC_TRANSIENT) == 0
-                && field.annotation(EPHEMERAL).isEmpty()
-                && field.annotation("Ldev/reknit/Redundant;").isEmpty();
+        return field.role().isSaved();
     }
 
     /** Returns whether a field may hold data; false if its declared type is a lock, a logger or the like. */

@@ -2,6 +2,7 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.Application;
@@ -77,8 +78,7 @@ public final class TransientFields {
                         .of(new Use(false, type.name(), each.name(), each.descriptor())).stream()
                                 .filter(use -> use.isField() && use.owner().equals(type.name()))
                                 .flatMap(use -> type.field(use.name()).stream())
-                                .filter(field -> field.isTransient()
-                                        && field.annotation(State.EPHEMERAL).isEmpty())
+                                .filter(field -> field.role() == FieldRole.TRANSIENT)
                                 .forEach(field -> fields.add(field.name()));
             }
         }
@@ -107,13 +107,13 @@ public final class TransientFields {
                 if (method.annotation(AFTER_RECOVERY).isPresent()) {
                     return new TreeSet<>();
                 }
-                if (method.name().equals("<init>") && type.fields().stream().anyMatch(FieldModel::isTransient)) {
+                if (method.name().equals("<init>")
+                        && type.fields().stream().anyMatch(each -> each.role() == FieldRole.TRANSIENT)) {
                     Set<String> into = method.descriptor().equals(FOR_RECOVERY) ? initialized : written;
                     code.of(new Use(false, type.name(), method.name(), method.descriptor())).stream()
                             .filter(each -> each.isField() && each.owner().equals(type.name()))
                             .flatMap(each -> type.field(each.name()).stream())
-                            .filter(each -> each.isTransient()
-                                    && each.annotation(State.EPHEMERAL).isEmpty())
+                            .filter(each -> each.role() == FieldRole.TRANSIENT)
                             .forEach(each -> into.add(each.name()));
                 }
             }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -59,9 +60,7 @@ public final class UnwovenClasses {
     /** Returns why objects of an unwoven class cannot be saved or recovered, as a relative clause; null if they can. */
     public static @Nullable String failure(ClassModel type, ClassIndex index) {
         if (SerialForms.isDefined(type, index)) {
-            boolean isAnnotated = type.fields().stream()
-                            .anyMatch(each -> !each.isTransient()
-                                    && each.annotation(State.EPHEMERAL).isPresent())
+            boolean isAnnotated = type.fields().stream().anyMatch(each -> !each.isTransient() && each.isEphemeral())
                     || type.methods().stream()
                             .anyMatch(each -> each.annotation(TransientFields.AFTER_RECOVERY)
                                     .isPresent());
@@ -99,11 +98,10 @@ public final class UnwovenClasses {
 
     /** Returns the transient fields that an unwoven class saves, and that a woven one would not. */
     public static List<String> savedTransients(ClassModel type, ClassIndex index) {
-        return isSerializable(type, index) || Application.isKnownLibrary(type.name())
+        return Application.isKnownLibrary(type.name())
                 ? List.of()
                 : type.fields().stream()
-                        .filter(each -> each.isTransient()
-                                && each.annotation(State.EPHEMERAL).isEmpty())
+                        .filter(each -> UnwovenHolder.role(each, type, index) == FieldRole.UNWOVEN)
                         .map(FieldModel::name)
                         .toList();
     }
@@ -125,7 +123,7 @@ public final class UnwovenClasses {
     }
 
     private static boolean isUnsaveable(FieldModel field) {
-        return field.annotation(State.EPHEMERAL).isPresent()
+        return field.isEphemeral()
                 || !State.isData(field)
                 || HELPERS.matcher(field.descriptor()).matches();
     }

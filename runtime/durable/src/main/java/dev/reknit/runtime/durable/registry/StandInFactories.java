@@ -4,6 +4,7 @@ import dev.reknit.FormerNames;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.KeyConstructors;
+import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.util.Objects;
@@ -53,7 +54,7 @@ public final class StandInFactories {
                         .flatMap(each -> Stream.of(each.getDeclaredFields()))
                         .filter(each ->
                                 !each.isSynthetic() && (each.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0)
-                        .anyMatch(each -> Modifier.isTransient(each.getModifiers())
+                        .anyMatch(each -> !DeclaredField.role(each).isSaved()
                                 || Stream.of(each.getAnnotations()).anyMatch(any -> !(any instanceof FormerNames)));
     }
 }

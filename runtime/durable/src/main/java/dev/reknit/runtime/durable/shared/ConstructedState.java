@@ -1,13 +1,13 @@
 package dev.reknit.runtime.durable.shared;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.Ephemeral;
-import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -65,10 +65,9 @@ final class ConstructedState {
     }
 
     private static boolean isUnsaved(Field field) {
-        return (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0
+        return !Modifier.isFinal(field.getModifiers())
                 && !field.isSynthetic()
-                && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)
-                && (Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class));
+                && DeclaredField.role(field).isLeftToApplication();
     }
 
     synchronized void constructorReturned() {
@@ -115,8 +114,7 @@ final class ConstructedState {
         List<String> names = new ArrayList<>();
         for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
-                if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == Modifier.TRANSIENT
-                        && !field.isAnnotationPresent(Ephemeral.class)
+                if (DeclaredField.role(field) == FieldRole.TRANSIENT
                         && (Map.class.isAssignableFrom(field.getType())
                                 || Collection.class.isAssignableFrom(field.getType()))
                         && !isNull(field, constructed)) {

@@ -1,12 +1,11 @@
 package dev.reknit.runtime.durable.shared;
 
-import dev.reknit.Ephemeral;
 import dev.reknit.Key;
 import dev.reknit.runtime.durable.ReadGate;
 import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.stream.Stream;
 
 /** Makes sure that every method which can reach the state of a movable object brings it up to date first. */
@@ -46,9 +45,6 @@ final class MovableClasses {
     }
 
     private static boolean isMutable(Field field) {
-        return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                && !field.isSynthetic()
-                && !field.isAnnotationPresent(Ephemeral.class)
-                && !field.isAnnotationPresent(Key.class);
+        return DeclaredField.role(field).isSaved() && !field.isSynthetic() && !field.isAnnotationPresent(Key.class);
     }
 }

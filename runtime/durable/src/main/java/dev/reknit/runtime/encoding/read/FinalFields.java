@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.Ephemeral;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
@@ -23,6 +22,7 @@ import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
+import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.InstantSource;
@@ -55,9 +55,8 @@ final class FinalFields {
             Map<String, @Nullable Field> fields = new HashMap<>();
             for (Class<?> level = type; level != null; level = level.getSuperclass()) {
                 for (Field each : level.getDeclaredFields()) {
-                    if ((each.getModifiers() & (Modifier.FINAL | Modifier.STATIC | Modifier.TRANSIENT))
-                                    == Modifier.FINAL
-                            && !each.isAnnotationPresent(Ephemeral.class)) {
+                    if (Modifier.isFinal(each.getModifiers())
+                            && DeclaredField.role(each).isSaved()) {
                         fields.put(each.getName(), fields.containsKey(each.getName()) ? null : each);
                     }
                 }

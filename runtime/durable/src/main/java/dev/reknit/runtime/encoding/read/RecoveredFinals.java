@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.Ephemeral;
 import dev.reknit.Key;
 import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.StateReadException;
@@ -27,6 +26,8 @@ import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -356,8 +357,8 @@ final class RecoveredFinals {
     private static void copyUnsaved(Object from, Object to) {
         for (Class<?> level : FieldsSerializer.levels(from.getClass())) {
             for (Field each : Shape.isWoven(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
-                if (each.isAnnotationPresent(Ephemeral.class)
-                        || (Modifier.isTransient(each.getModifiers()) && Modifier.isFinal(each.getModifiers()))) {
+                FieldRole role = DeclaredField.role(each);
+                if (role == FieldRole.TRANSIENT ? Modifier.isFinal(each.getModifiers()) : role.isLeftToApplication()) {
                     Instances.set(each, to, Instances.get(each, from));
                 }
             }

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
@@ -48,9 +48,9 @@ public final class DeclaredTypes {
                 }
             }
             for (Field each : type.getDeclaredFields()) {
-                if (!Modifier.isStatic(each.getModifiers())
-                        && (!Modifier.isTransient(each.getModifiers())
-                                || FieldsSerializer.savesTransient(each, type))) {
+                // An ephemeral field also declares its type, unless it is transient.
+                DeclaredField declared = new DeclaredField(each);
+                if (!declared.isStatic() && (!declared.isTransient() || !FieldsSerializer.isDropped(each, type))) {
                     add(each.getGenericType());
                 }
             }

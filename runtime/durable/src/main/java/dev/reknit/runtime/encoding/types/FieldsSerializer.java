@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.Ephemeral;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
@@ -14,7 +13,7 @@ import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.state.CapturableTypes;
-import java.io.Serializable;
+import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -29,9 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Saves an object of an unwoven class field by field, in the same format as a woven one. It serves the classes of
  * libraries and other modules that define no serialized form.
  *
- * <p>A {@link Serializable} class declares by {@code transient} that a field may be dropped, unless its
- * {@code serialPersistentFields} list the field. In any other library class the modifier proves nothing, so the field
- * is saved.
+ * <p>{@link FieldRole} decides which fields are saved.
  */
 public final class FieldsSerializer extends Serializer {
     /** The saved fields, in the order of the descriptor. */
@@ -72,14 +69,9 @@ public final class FieldsSerializer extends Serializer {
 
     /** Returns whether an instance field is not saved in an object of the given class, woven or not. */
     public static boolean isDropped(Field field, Class<?> type) {
-        return savesTransient(field, type) ? field.isAnnotationPresent(Ephemeral.class) : !Settling.isSaved(field);
-    }
-
-    /** Returns whether a field is transient, and is saved nevertheless in an object of the given class. */
-    static boolean savesTransient(Field field, Class<?> type) {
-        return Modifier.isTransient(field.getModifiers())
-                && CapturableTypes.isLibrary(field.getDeclaringClass())
-                && (!Serializable.class.isAssignableFrom(type) || CapturableTypes.isPersistent(field));
+        FieldRole role = CapturableTypes.role(field, type);
+        // Nothing would fill a pool after recovery, so saving it must fail.
+        return !role.isSaved() && role != FieldRole.POOL;
     }
 
     private static Shape shape(Class<?> level, Class<?> type) {
@@ -116,8 +108,7 @@ public final class FieldsSerializer extends Serializer {
     /** Reports the transient and final fields without a saved value, which only a woven class initializes. */
     private void reportUnset(FieldMapping mapping) {
         String unset = IntStream.range(0, fields.size())
-                .filter(each -> mapping.sources()[each] < 0
-                        && (fields.get(each).getModifiers() & (Modifier.TRANSIENT | Modifier.FINAL)) != 0)
+                .filter(each -> mapping.sources()[each] < 0 && (each < finals || !Settling.isSaved(fields.get(each))))
                 .mapToObj(each -> fields.get(each).getName())
                 .collect(Collectors.joining(", "));
         if (!unset.isEmpty()) {
