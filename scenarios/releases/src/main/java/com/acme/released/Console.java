@@ -106,6 +106,15 @@ public final class Console {
             case "send" -> Approvals.send(with[0], with[1], with[2]);
             case "approval" -> String.valueOf(Approvals.find(with[0]).await(Duration.ofMinutes(5)));
             case "approval-state" -> Approvals.find(with[0]).state();
+            case "named" -> new Named().run();
+            case "title" -> Checkpoints.get(Catalog.class, with[0]).add(with[1]);
+            case "catalogs" -> Catalog.list();
+            case "serve-returns" -> done(() -> Workflows.serve(Returns.class));
+            case "return" -> done(() -> Returns.start(with[0]));
+            case "return-state" -> Returns.find(with[0]).state();
+            case "return-activity" -> Returns.find(with[0]).progress().activity();
+            case "retry-return" -> done(() -> Returns.find(with[0]).retry());
+            case "close-return" -> Returns.close(with[0]);
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

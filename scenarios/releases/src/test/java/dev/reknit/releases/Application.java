@@ -55,6 +55,12 @@ final class Application implements AutoCloseable {
         await(command).atMost(5, TimeUnit.MINUTES).until(() -> run(command), result::equals);
     }
 
+    /** Shuts the process down cleanly, so that its successor at a site need not wait for a heartbeat. */
+    void stop() throws IOException {
+        process.outputWriter().close();
+        process.onExit().join();
+    }
+
     long pid() {
         return process.pid();
     }

@@ -47,6 +47,8 @@ public final class Freeze {
                 case "directory" -> freeze.directory();
                 case "messages" -> freeze.messages();
                 case "shared-messages" -> freeze.sharedMessages();
+                case "catalogs" -> freeze.catalogs();
+                case "histories" -> freeze.histories();
                 default -> throw new IllegalArgumentException("Unknown fixture: " + name);
             }
             freeze.pack(name);
@@ -277,6 +279,49 @@ public final class Freeze {
             messages(Setup.database(true));
             dump(server);
             Files.delete(folder.resolve(Setup.SERVICE_FILE));
+        }
+    }
+
+    /** Leaves catalogs and unfinished returns in a folder, in its shared copy, and in a copy of that. */
+    private void catalogs() throws Exception {
+        for (String each : List.of("outage", "blocked", "retried")) {
+            Files.createFile(folder.resolve(each));
+        }
+        try (Application application = start()) {
+            application.run("title saved a", "checkpoint", "title saved ccc", "title logged ccc", "title logged a");
+            application.run("serve-returns", "return blocked", "return retried", "return unpatched");
+            application.awaitResult("return-state blocked", "BLOCKED");
+            application.awaitResult("return-state retried", "BLOCKED");
+            Files.delete(folder.resolve("retried"));
+            application.run("retry-return retried");
+            application.awaitResult("return-activity retried", "RECEIVING");
+            application.awaitResult("return-activity unpatched", "RECEIVING");
+            expect("catalogs", application.run("catalogs"));
+        }
+        Files.delete(folder.resolve("outage"));
+        Files.delete(folder.resolve("blocked"));
+        try (PostgresServer server = new PostgresServer();
+                Application operator = start()) {
+            Setup.connect(folder, server);
+            operator.run("reknit copy reknit-store " + Console.DATABASE + "#shared --shared --move");
+            dump(server);
+            operator.run("reknit copy " + Console.DATABASE + "#shared copy --move");
+            Files.delete(folder.resolve(Setup.SERVICE_FILE));
+        }
+    }
+
+    /** Leaves a store, a restored one that has replaced it at its site, and a second restore that has never run. */
+    private void histories() throws IOException {
+        try (Application application = start(Setup.shippedAndBackedUp("original"))) {
+            application.run("deposit ann 1", "backup", "deposit bob 2");
+            application.stop();
+        }
+        try (Application application = start(Setup.shippedAndBackedUp("restored"))) {
+            application.run("reknit restore backups --to restored", "deposit cy 3", "backup");
+            application.stop();
+        }
+        try (Application operator = start()) {
+            operator.run("reknit restore backups --to unstarted");
         }
     }
 

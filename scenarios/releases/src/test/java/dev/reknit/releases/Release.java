@@ -16,7 +16,14 @@ record Release(Path folder) {
     /** The runtime of this build, and the application as this build wove it. */
     static final String THIS_BUILD = System.getProperty("java.class.path");
 
+    /** The releases for the fixtures that 965233e2 already had. Later releases repeat them under {@code reknit.slow}. */
     static List<Release> all() throws IOException, URISyntaxException {
+        return frozen().stream()
+                .filter(each -> Boolean.getBoolean("reknit.slow") || !each.has("histories"))
+                .toList();
+    }
+
+    static List<Release> frozen() throws IOException, URISyntaxException {
         try (Stream<Path> folders = Files.list(Path.of(
                 Objects.requireNonNull(Release.class.getResource("/releases")).toURI()))) {
             return folders.sorted().map(Release::new).toList();
@@ -34,8 +41,16 @@ record Release(Path folder) {
                 .toList();
     }
 
+    static List<Release> since5b2a88de() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("histories")).toList();
+    }
+
     static List<Release> recent() throws IOException, URISyntaxException {
         return Boolean.getBoolean("reknit.slow") ? all() : sinceFormat4();
+    }
+
+    private boolean has(String fixture) {
+        return Files.exists(folder.resolve(fixture + ".zip"));
     }
 
     Path wovenJar() {

@@ -36,6 +36,16 @@ final class Setup {
         return new String[] {LOCKS, "store.default.ship.to=site", "store.default.ship.maxLoss=0s"};
     }
 
+    static String[] shippedAndBackedUp(String folder) {
+        return new String[] {
+            "store.default.folder=" + folder,
+            "store.default.backup.to=backups",
+            "store.default.backup.every=24h",
+            "store.default.ship.to=site",
+            "store.default.ship.maxLoss=0s"
+        };
+    }
+
     static String[] compacted() {
         return new String[] {
             "store.default.maxLogBytes=131072",

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Classes that a release wove run on this runtime. {@link StoredDataTest} runs the durable ones. */
 @Tag("integration")
@@ -60,7 +62,17 @@ class WovenClassesTest {
         }
     }
 
-    @EachRelease
+    @Since5b2a88de
+    void namesGracePeriodAndReadOnly_takeEffect(Release release, @TempDir Path folder) throws IOException {
+        try (Application application = new Application(release.wovenClasses(), folder)) {
+            assertThat(application.run("named").lines())
+                    .containsExactly(
+                            "grace period admitted", "read only IllegalStateException", "names [patient, slow]");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.reknit.releases.Release#frozen")
     void fixture_usesEveryAnnotationOfItsRelease(Release release) throws IOException {
         StringBuilder classFiles = new StringBuilder();
         try (FileSystem jar = FileSystems.newFileSystem(release.wovenJar())) {
