@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,12 +25,27 @@ final class RegistryListener implements MeterListener {
     private final MeterRegistry registry;
     private final Tags tags;
     private final boolean successes;
+
+    /** Whether a filter of the registry adds a tag {@code name}, which an empty one would hide. */
+    private final boolean hasCommonName;
+
     private final Map<Meter, io.micrometer.core.instrument.Meter> registered = new ConcurrentHashMap<>();
 
     RegistryListener(MeterRegistry registry, Tags tags, boolean successes) {
         this.registry = registry;
         this.tags = tags;
         this.successes = successes;
+        hasCommonName = hasCommonName(registry);
+    }
+
+    /** A registry does not expose its filters, so this registers a meter and reads the tags that they have added. */
+    private static boolean hasCommonName(MeterRegistry registry) {
+        Gauge probe = Gauge.builder("ft.probe", () -> 0).register(registry);
+        registry.remove(probe);
+        return probe.getId().getTag("name") != null
+                || (registry instanceof CompositeMeterRegistry composite
+                        && !composite.getRegistries().isEmpty()
+                        && composite.getRegistries().stream().allMatch(RegistryListener::hasCommonName));
     }
 
     @Override
@@ -47,7 +63,9 @@ final class RegistryListener implements MeterListener {
         // Prometheus needs the same tags on all meters of a name, and treats an empty one as absent. A tag of the
         // application replaces this one.
         String name = meter.policyName();
-        Tags all = name == null ? tags : Tags.of("name", name).and(tags);
+        Tags all = name == null || (name.isEmpty() && hasCommonName)
+                ? tags
+                : Tags.of("name", name).and(tags);
         for (Map.Entry<String, String> each : meter.tags().entrySet()) {
             all = all.and(each.getKey(), each.getValue());
         }

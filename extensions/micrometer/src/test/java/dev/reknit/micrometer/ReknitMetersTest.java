@@ -14,6 +14,7 @@ import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ReknitTest
 class ReknitMetersTest {
@@ -116,6 +119,21 @@ class ReknitMetersTest {
                                 + ",name=\"stock\"} 1.0",
                         "ft_retry_retries_total{" + count + ",name=\"again\"} 0.0",
                         "ft_circuitbreaker_state_current{" + METHOD + ",state=\"closed\"} 1.0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void commonTagName_staysOnUnnamedPolicies(boolean inComposite) throws Exception {
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        registry.config().commonTags("name", "shop");
+        bound(inComposite ? new CompositeMeterRegistry().add(registry) : registry);
+        fetch.run(() -> {});
+        Guard.of("count", policy(Retry.class).with(Retry::name, "again")).run(() -> {});
+
+        String retries = "ft_retry_retries_total{method=\"" + ReknitMetersTest.class.getName();
+        assertThat(registry.scrape())
+                .contains(retries + ".fetch\",name=\"shop\"}", retries + ".count\",name=\"again\"}")
+                .doesNotContain("ft_probe");
     }
 
     @Test
