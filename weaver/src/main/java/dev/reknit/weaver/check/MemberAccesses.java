@@ -43,6 +43,9 @@ public final class MemberAccesses extends MethodVisitor {
         /** Whether a {@code finally} block, a monitor or a handler of errors encloses the instruction. */
         public boolean isUnderHandler;
 
+        /** The exception types of the enclosing catch blocks. */
+        public final List<String> caught = new ArrayList<>();
+
         /**
          * The source of the instruction's first operand, which is usually the receiver: an {@code Access}, or the
          * number of a local variable.
@@ -71,7 +74,7 @@ public final class MemberAccesses extends MethodVisitor {
         }
     }
 
-    private record Handler(Label start, Label end) {}
+    private record Handler(Label start, Label end, @Nullable String type) {}
 
     private MemberAccesses() {
         super(OpenedClassReader.ASM_API);
@@ -93,8 +96,14 @@ public final class MemberAccesses extends MethodVisitor {
         access.origin = origins.get(height - taken);
         access.unconditional = heights.isEmpty();
         access.resultUsed = left > 0;
-        access.isUnderHandler =
-                handlers.stream().anyMatch(each -> passed.contains(each.start) && !passed.contains(each.end));
+        for (Handler each : handlers) {
+            if (passed.contains(each.start) && !passed.contains(each.end)) {
+                access.isUnderHandler |= HandledCalls.catchesErrors(each.type);
+                if (each.type != null) {
+                    access.caught.add(each.type);
+                }
+            }
+        }
         if (!accesses.isEmpty()) {
             accesses.get(accesses.size() - 1).next = access;
         }
@@ -204,9 +213,7 @@ public final class MemberAccesses extends MethodVisitor {
     @Override
     public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
         heights.put(handler, 1);
-        if (HandledCalls.catchesErrors(type)) {
-            handlers.add(new Handler(start, end));
-        }
+        handlers.add(new Handler(start, end, type));
     }
 
     @Override

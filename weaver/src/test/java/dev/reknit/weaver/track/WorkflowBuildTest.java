@@ -78,6 +78,7 @@ class WorkflowBuildTest {
             }
             class Opaque extends Exception { Opaque(Thread thread) { super(thread.getName()); } }
             class Thrower { @Step static void fail() throws Opaque {} }
+            class Misses { @Workflow void run() throws Opaque { try { Thrower.fail(); } catch (StepFailedException e) {} } }
             class Catches { @Workflow void run() { try { Thrower.fail(); } catch (Opaque | StepFailedException e) {} } }
             """, """
             package app;
@@ -125,6 +126,7 @@ class WorkflowBuildTest {
         "Lambda, ERROR, write a class",
         "Reference, ERROR, write a class",
         "Unsaveable, ERROR, the result is a java.lang.Thread",
+        "Misses, WARNING, catches only StepFailedException from the step fail",
         "InFinally, WARNING, keeps its thread during Workflows.sleep",
         "InMonitor, WARNING, keeps its thread during Workflows.sleep",
         "HelperInFinally, WARNING, keeps its thread during Workflows.sleep",

@@ -47,6 +47,7 @@ final class WorkflowBodyCheck {
     void check() {
         new ParallelSteps(subject, calls).check(body, problems);
         checkWaits();
+        checkHandlers();
         checkFields();
         for (Access each : body) {
             if (!each.use.isField()
@@ -72,6 +73,21 @@ final class WorkflowBodyCheck {
                         "keeps its thread during " + (waits ? "Workflows." + name : "the retry delays of " + name)
                                 + "; call it outside of try-finally, catch (Throwable), resources and monitors");
             }
+        }
+    }
+
+    /** Release 965233e2 advised a handler that now runs only for the failures which that release has recorded. */
+    private void checkHandlers() {
+        List<String> substitute = List.of("dev/reknit/workflow/StepFailedException");
+        for (Access each : calls.reach(
+                body.stream().filter(call -> call.caught.equals(substitute)).toList())) {
+            calls.step(each)
+                    .ifPresent(step -> problems.warning(
+                            WeaveCode.ATTRIBUTE_INEFFECTIVE,
+                            subject,
+                            "catches only StepFailedException from the step "
+                                    + step.guarded().name()
+                                    + ", whose exceptions keep their classes; catch those classes too"));
         }
     }
 
