@@ -1,5 +1,7 @@
 package dev.reknit.spring;
 
+import dev.reknit.Timeout;
+import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.MethodGuard;
 import dev.reknit.runtime.Stages;
@@ -43,6 +45,12 @@ final class ProxiedMethod {
                     ? result
                     : CompletableFuture.completedFuture(result);
         };
+    }
+
+    /** Returns whether the current settings run the blocking attempts of a call on other threads. */
+    boolean leavesThread(Object self) {
+        Timeout timeout = guard.configured(Timeout.class, self);
+        return timeout != null && timeout.mode() != TimeoutMode.INTERRUPT;
     }
 
     /** Returns whether a target is a Mockito spy. Uses reflection, because Mockito is present only in tests. */

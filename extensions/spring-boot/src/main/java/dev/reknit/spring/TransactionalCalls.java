@@ -66,7 +66,7 @@ final class TransactionalCalls implements ContainerTransactions {
      *
      * @param repeated whether a policy makes further attempts
      * @param ownTransactions whether the proxy applies the policies, so that woven ones never run in its transaction
-     * @param leavesThread whether its attempts run on other threads, outside of the caller's transaction
+     * @param mode the mode in its {@code @Timeout}, which settings may replace; null unless it has one and is blocking
      * @param guard applies the policies to a call that lacks a transaction; null if none is to be begun
      */
     private record Transactional(
@@ -74,8 +74,13 @@ final class TransactionalCalls implements ContainerTransactions {
             TransactionAttribute attribute,
             boolean repeated,
             boolean ownTransactions,
-            boolean leavesThread,
-            @Nullable ProxiedMethod guard) {}
+            @Nullable TimeoutMode mode,
+            @Nullable ProxiedMethod guard) {
+        /** Returns whether the attempts of a call run on other threads, outside of the caller's transaction. */
+        boolean leavesThread(Object self) {
+            return mode != null && (mode != TimeoutMode.INTERRUPT || (guard != null && guard.leavesThread(self)));
+        }
+    }
 
     /**
      * Marks a transaction that contains the rows of a failed attempt. Spring suspends and discards the mark together
@@ -168,27 +173,22 @@ final class TransactionalCalls implements ContainerTransactions {
         }
         boolean repeated = TransactionalAttempt.isRepeated(declared::annotation);
         boolean own = perAttempt && declared.isWoven();
-        boolean leavesThread = leavesThread(method, declared);
+        TimeoutMode mode = blockingMode(method, declared);
         boolean begins =
-                own && (repeated || leavesThread) && BEGINNING.contains(propagation) && canBegin(method, declared);
+                own && (repeated || mode != null) && BEGINNING.contains(propagation) && canBegin(method, declared);
         methods.putIfAbsent(
                 new MethodClassKey(method, type),
                 new Transactional(
-                        advice,
-                        attribute,
-                        repeated,
-                        own,
-                        leavesThread,
-                        begins ? new ProxiedMethod(method, false) : null));
+                        advice, attribute, repeated, own, mode, begins ? new ProxiedMethod(method, false) : null));
     }
 
-    private static boolean leavesThread(Method method, Declared declared) {
+    private static @Nullable TimeoutMode blockingMode(Method method, Declared declared) {
         Timeout timeout = declared.annotation(Timeout.class);
-        if (timeout == null || timeout.mode() == TimeoutMode.INTERRUPT || !declared.isWoven()) {
-            return false;
+        if (timeout == null || !declared.isWoven()) {
+            return null;
         }
         GuardedMethod guarded = GuardedInvocation.find(method.getDeclaringClass(), method);
-        return !guarded.asynchronous() && guarded.deferred() == null;
+        return !guarded.asynchronous() && guarded.deferred() == null ? timeout.mode() : null;
     }
 
     /**
@@ -206,7 +206,7 @@ final class TransactionalCalls implements ContainerTransactions {
     /** See {@link PolicyAdvisor#needsCallersThread}. */
     boolean needsCallersThread(Method method, Class<?> bean) {
         Transactional found = methods.get(new MethodClassKey(method, bean));
-        return found != null && found.ownTransactions && !found.leavesThread;
+        return found != null && found.ownTransactions && found.mode == TimeoutMode.INTERRUPT && found.guard == null;
     }
 
     private @Nullable Transactional find(@Nullable Object self, Method method) {
@@ -223,7 +223,8 @@ final class TransactionalCalls implements ContainerTransactions {
         Transactional found = find(self, method);
         return found != null
                 && found.guard != null
-                && (found.leavesThread || !TransactionSynchronizationManager.isActualTransactionActive());
+                && (found.leavesThread(self)
+                        || (found.repeated && !TransactionSynchronizationManager.isActualTransactionActive()));
     }
 
     @Override

@@ -94,12 +94,9 @@ final class ValueCheck {
         }
     }
 
-    /** Rejects a timeout mode that takes a transactional method off its caller's thread without its code saying so. */
+    /** Rejects a timeout mode in the settings that would leave the attempts of a method without a transaction. */
     private void checkThread(GuardedMethod method, Class<?> bean) {
-        if (advisor == null
-                || method.asynchronous()
-                || method.deferred() != null
-                || !advisor.needsCallersThread(method.method(), bean)) {
+        if (advisor == null || !advisor.needsCallersThread(method.method(), bean)) {
             return;
         }
         Timeout timeout = method.configured(Timeout.class, bean, with);

@@ -15,6 +15,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,8 +35,13 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.test.util.AopTestUtils;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The settings and defaults of other libraries. {@code scenarios/migration} compares them with the real ones. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -258,13 +264,41 @@ class CompatibilityTest {
 
     @EnableTransactionManagement
     static class Ledger {
-        @Transactional
+        @Transactional(propagation = Propagation.MANDATORY)
         @Timeout
         public void post() {}
     }
 
+    @EnableTransactionManagement
+    static class Bookings {
+        @Transactional
+        @Timeout(600_000)
+        public List<Boolean> isOnThreadAndInTransaction(Thread caller) {
+            return List.of(
+                    Thread.currentThread() == caller, TransactionSynchronizationManager.isActualTransactionActive());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abandon, true", "detach, true", "interrupt, false"})
+    void modeInTheSettings_actsAsInTheAnnotation(String mode, boolean leaves) {
+        plain.withUserConfiguration(Bookings.class, Rows.class)
+                .withPropertyValues("reknit.configs.default.timeout.mode=" + mode)
+                .run(context -> {
+                    Bookings proxy = context.getBean(Bookings.class);
+                    Bookings onThis = AopTestUtils.getTargetObject(proxy);
+                    Thread caller = Thread.currentThread();
+
+                    assertThat(onThis.isOnThreadAndInTransaction(caller)).containsExactly(!leaves, leaves);
+                    assertThat(proxy.isOnThreadAndInTransaction(caller)).containsExactly(!leaves, true);
+                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                            .executeWithoutResult(status -> assertThat(onThis.isOnThreadAndInTransaction(caller))
+                                    .containsExactly(!leaves, true));
+                });
+    }
+
     @Test
-    void modeThatLeavesTheThread_isRejectedForATransactionalMethod() {
+    void modeThatLeavesTheThread_isRejectedForAMethodThatOnlyJoins() {
         ApplicationContextRunner abandoning = plain.withUserConfiguration(Ledger.class, Rows.class)
                 .withPropertyValues("reknit.configs.default.timeout.mode=abandon");
 

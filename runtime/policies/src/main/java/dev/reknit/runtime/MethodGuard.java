@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.Internal;
+import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +111,12 @@ public final class MethodGuard {
      */
     public void plan(@Nullable Class<?> type, Environment environment) {
         Way unused = gate.ways(environment).of(type);
+    }
+
+    /** Returns a policy as it is currently configured for calls on an object; null if it is absent or disabled. */
+    @Internal
+    public <A extends Annotation> @Nullable A configured(Class<A> policy, Object self) {
+        return policy.cast(gate.way(self).plan().annotation(policy.getSimpleName()));
     }
 
     /**
