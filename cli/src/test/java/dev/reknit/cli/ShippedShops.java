@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class ShippedShops {
     public final Shops shops = new Shops();
     public final Path site;
-    public final Path backups;
+    public Path backups;
 
     /** The events of all runs, as text. */
     public final List<String> notices = new CopyOnWriteArrayList<>();

@@ -10,6 +10,7 @@ import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
 import java.io.File;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,12 +53,17 @@ final class BackupChoice {
         return isExplicit() || at.equals(PointInTime.NEWEST) ? null : at.instant();
     }
 
-    /** Returns the backups of the chosen source, oldest first. */
+    /** Returns the backups of the chosen source, oldest first. Those of replaced stores have to be asked for. */
     List<Backup> candidates(BackupRepository backups) {
         List<BackupRepository.Details> found = backups.details().stream()
                 .filter(this::isOfSource)
                 .filter(each -> isWanted(each.backup()))
                 .toList();
+        if (!isExplicit() && found.stream().anyMatch(each -> !each.backup().isOfReplacedStore())) {
+            found = found.stream()
+                    .filter(each -> !each.backup().isOfReplacedStore())
+                    .toList();
+        }
         Map<String, String> sources = new TreeMap<>();
         found.forEach(each -> sources.put(
                 each.backup().source(),
@@ -112,6 +118,19 @@ final class BackupChoice {
                         + ", but follows backup " + earlier.number() + " of " + earlier.ended()
                         + ". Choose one with --backup, or delete the misdated one with reknit forget.");
             }
+        }
+    }
+
+    /** Fails if the chosen time is in the future, by this host's clock and by the one that dated a backup. */
+    void refuseFuture(Backup newest) {
+        PointInTime moment = moment();
+        Instant now = Instant.now();
+        if (moment != null
+                && moment.position() == Long.MAX_VALUE
+                && moment.begin().isAfter(now)
+                && moment.begin().isAfter(newest.ended())) {
+            throw new CannotException("--at " + moment + " is in the future: it is now " + Checkpoint.text(now)
+                    + ". Nothing was changed. Check the time zone.");
         }
     }
 

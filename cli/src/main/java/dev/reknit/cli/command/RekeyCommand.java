@@ -20,9 +20,9 @@ import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
             "Encrypts a store or a backup repository with the last of the given keys, so that the others can be retired. If it is interrupted, run it again.",
             "A store must not be in use. Exits with 1 if it also has unencrypted files, which stay as they are.",
             "In a repository, that includes the stores within backups, and the copies under other keys or none are deleted. A site is only checked.",
-            "Exits with 1 while a backup or a generation of the site still needs another key."
+            "Exits with 1 while a backup or a generation of the site still needs another key. For a store, only folders are checked, not URLs."
         })
 public final class RekeyCommand implements Callable<Integer> {
     @Spec
@@ -66,6 +66,11 @@ public final class RekeyCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Lists the files or backups under other keys, and changes nothing.")
     private boolean dryRun;
 
+    @Option(
+            names = "--encrypt-only",
+            description = "Exits with 0 once this store or repository is encrypted, without checking its other copies.")
+    private boolean encryptOnly;
+
     @Override
     public Integer call() throws IOException {
         KeyProvider keys = arguments.keys();
@@ -78,9 +83,11 @@ public final class RekeyCommand implements Callable<Integer> {
             return rekeyStore(place, keys);
         }
         try (Standby site = repository.site()) {
-            return site == null
-                    ? rekeyBackups(repository, keys)
-                    : report(Map.of(), remainingAt(site, repository, keys), keys);
+            if (site != null && !RepositoryArguments.hasRepository(repository)) {
+                return report(Map.of(), remainingAt(site, repository, keys), keys);
+            }
+            return rekeyBackups(
+                    repository, keys, site == null || encryptOnly ? List.of() : remainingAt(site, repository, keys));
         }
     }
 
@@ -101,27 +108,37 @@ public final class RekeyCommand implements Callable<Integer> {
                 plain.forEach(each -> out().println(each + " stays unencrypted until the application replaces it"));
             }
             List<String> remaining = new ArrayList<>();
-            for (String each : KnownCopies.of(folder).all()) {
-                remaining.addAll(remainingIn(each, keys));
+            List<String> unchecked = new ArrayList<>();
+            for (String each : new LinkedHashSet<>(KnownCopies.of(folder).all())) {
+                // A remembered URL lacks its credentials.
+                if (encryptOnly || !KnownCopies.isFolder(each)) {
+                    unchecked.add(each);
+                } else {
+                    remaining.addAll(remainingIn(each, keys));
+                }
             }
-            int code = report(Map.of("encrypted", changed, "unencrypted", plain), remaining, keys);
+            if (!json) {
+                unchecked.forEach(each -> out().println(Texts.plain(each)
+                        + " was not checked. Keep the former keys until reknit rekey exits with 0 for it."));
+            }
+            int code =
+                    report(Map.of("encrypted", changed, "unencrypted", plain, "unchecked", unchecked), remaining, keys);
             return plain.isEmpty() ? code : ExitCode.FOUND;
         }
     }
 
-    /** Checks a repository or site that the store remembers. A URL is not opened, since it lacks its credentials. */
+    /** Checks the repository and the site in a folder that the store remembers. */
     private List<String> remainingIn(String address, KeyProvider keys) throws IOException {
         String command = "reknit rekey " + Texts.argument(address);
         try {
             BackupTarget target = new BackupTarget(address, getClass().getClassLoader());
-            if (target.path() == null) {
-                return List.of(address + " was not checked. Run, with its full URL: " + command);
-            }
             try (Standby site = target.site();
-                    BackupRepository backups = site == null ? arguments.openToRead(target) : null) {
-                return site != null
-                        ? remainingAt(site, target, keys)
-                        : remainingIn(Objects.requireNonNull(backups), keys, "Run: " + command);
+                    BackupRepository backups = site == null || RepositoryArguments.hasRepository(target)
+                            ? arguments.openToRead(target)
+                            : null) {
+                List<String> remaining = new ArrayList<>(site == null ? List.of() : remainingAt(site, target, keys));
+                remaining.addAll(backups == null ? List.of() : remainingIn(backups, keys, "Run: " + command));
+                return remaining;
             }
         } catch (CannotException | StoreException | IllegalArgumentException e) {
             return List.of(address + " was not checked. " + e.getMessage());
@@ -136,12 +153,12 @@ public final class RekeyCommand implements Callable<Integer> {
     }
 
     private static List<String> remainingAt(Standby site, BackupTarget target, KeyProvider keys) throws IOException {
-        return new NeededKeys()
-                .add(site, target, keys).former(keys).stream()
-                        .map(
-                                each -> "At " + site + ": " + each
-                                        + ". Rekey the store and its repository, and run the application until ship.grace has passed. Delete the objects of a repository that is no longer shipped.")
-                        .toList();
+        NeededKeys needed = new NeededKeys().add(site, target, keys);
+        return Stream.concat(needed.former(keys).stream(), needed.unreadable().stream())
+                .map(
+                        each -> "At " + site + ": " + each
+                                + ". Rekey the store and its repository, and run the application until ship.grace has passed. Delete the objects of a repository that is no longer shipped.")
+                .toList();
     }
 
     /** Prints the copies that still need other keys, and returns the exit code. */
@@ -165,7 +182,7 @@ public final class RekeyCommand implements Callable<Integer> {
         return spec.commandLine().getOut();
     }
 
-    private int rekeyBackups(BackupTarget target, KeyProvider keys) {
+    private int rekeyBackups(BackupTarget target, KeyProvider keys, List<String> atSite) {
         try (BackupRepository backups = dryRun ? arguments.openToRead(target) : arguments.change(target)) {
             Map<Long, SortedSet<String>> before = dryRun ? backups.keys() : Map.of();
             Stream<Backup> changed = dryRun
@@ -183,7 +200,9 @@ public final class RekeyCommand implements Callable<Integer> {
             String remedy = dryRun
                     ? "Run this without --dry-run."
                     : "Supply that key and run this again, or delete them with reknit forget.";
-            return report(Map.of("encrypted", numbers), remainingIn(backups, keys, remedy), keys);
+            List<String> remaining = new ArrayList<>(remainingIn(backups, keys, remedy));
+            remaining.addAll(atSite);
+            return report(Map.of("encrypted", numbers), remaining, keys);
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.render.WorkProgress;
+import dev.reknit.cli.repair.ReplacedStores;
 import dev.reknit.cli.repair.StoreRestoration;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
@@ -66,13 +67,19 @@ public final class RestoreCommand extends RepositoryCommand {
             description = "The destination: a new or empty folder, or for a store the URL of a database.")
     private @Nullable String to;
 
-    @Option(names = "--replace", description = "Replaces changed files at the destination, and deletes new ones.")
+    @Option(
+            names = "--replace",
+            description =
+                    "Replaces changed files at the destination, and deletes new ones. A store there is first backed up under the name replaced-store.")
     private boolean replace;
+
+    @Option(names = "--discard", description = "Keeps no backup of the calls that the restore replaces or abandons.")
+    private boolean discard;
 
     @Option(
             names = "--continue",
             description =
-                    "Declares that a store in a new folder succeeds its lost original, and continues its backups.")
+                    "Declares that a store in a new folder succeeds its lost original, and continues its backups and its site. Otherwise it is a copy.")
     private boolean continues;
 
     @Option(
@@ -103,6 +110,7 @@ public final class RestoreCommand extends RepositoryCommand {
 
     private final Map<String, Object> facts = new LinkedHashMap<>();
     private final List<String> lines = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
     private final long begun = System.nanoTime();
@@ -122,6 +130,10 @@ public final class RestoreCommand extends RepositoryCommand {
         }
         facts.put("warnings", warnings);
         facts.put("millis", (System.nanoTime() - begun) / 1_000_000);
+        if (!notes.isEmpty()) {
+            facts.put("notes", notes);
+            lines.addAll(notes);
+        }
         warnings.forEach(each -> lines.add(Texts.plain(each)));
         if (dryRun) {
             facts.put("changes", changes);
@@ -136,6 +148,11 @@ public final class RestoreCommand extends RepositoryCommand {
         List<Backup> all = choice.candidates(backups);
         Backup newest = all.get(all.size() - 1);
         PointInTime moment = choice.moment();
+        if (replace || continues || site != null) {
+            choice.refuseFuture(newest);
+        }
+        ReplacedStores replaced =
+                new ReplacedStores(backups, target, arguments, (replace || continues) && !discard, notes::add);
         if (newest.isStore()
                 && (path.isEmpty()
                         || key != null
@@ -148,8 +165,18 @@ public final class RestoreCommand extends RepositoryCommand {
                         .replacing(replace)
                         .alone(alone)
                         .continuing(continues)
+                        .succeeding(site != null)
                         .inHistory(history);
-                restoreStore(shipped == null ? restore : restore.using(shipped), backups, all, place, progress);
+                if (shipped != null) {
+                    restore.using(shipped);
+                }
+                if (!dryRun && !verify) {
+                    restore.guardedBy(replaced.of(
+                            newest.source(),
+                            shipped == null ? List.of() : shipped.histories(),
+                            continues || site != null));
+                }
+                restoreStore(restore, replaced, backups, all, place, progress);
             }
             if (moment == null && path.isEmpty() && !choice.isExplicit()) {
                 noteLaterCalls(newest);
@@ -164,7 +191,14 @@ public final class RestoreCommand extends RepositoryCommand {
                     "KEY, --alone, --continue, --site and positions are for stores, and " + Texts.plain(newest.source())
                             + " is none. Give one PATH and a time, or select a store in it with --of");
         } else {
-            restoreFiles(backups, ofWholeFolder(backups, sound(backups, all)), place.path(), progress);
+            Backup backup = ofWholeFolder(backups, sound(backups, all));
+            if (replace && !dryRun) {
+                replaced.beforeFiles(backup, path, place.path());
+            }
+            restoreFiles(backups, backup, place.path(), progress);
+        }
+        if (!replaced.kept().isEmpty()) {
+            facts.put("kept", replaced.kept());
         }
     }
 
@@ -176,7 +210,7 @@ public final class RestoreCommand extends RepositoryCommand {
                             .limit(1)
                             .anyMatch(each -> each.info().lastRecord() > restored.position())) {
                 lines.add(
-                        "The site has later records, which a start of this store abandons. To keep them, run instead: reknit takeover");
+                        "The site has later records, which this store lacks. To keep them, run instead: reknit takeover");
             }
         }
     }
@@ -220,7 +254,12 @@ public final class RestoreCommand extends RepositoryCommand {
     }
 
     private void restoreStore(
-            StoreRestore restore, BackupRepository backups, List<Backup> all, StorePlace place, WorkProgress progress)
+            StoreRestore restore,
+            ReplacedStores replaced,
+            BackupRepository backups,
+            List<Backup> all,
+            StorePlace place,
+            WorkProgress progress)
             throws IOException {
         if (continues && !path.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--continue is for a whole store; omit the object");
@@ -241,6 +280,8 @@ public final class RestoreCommand extends RepositoryCommand {
         boolean isNew = folder != null && Files.notExists(folder);
         if (!(hasOthers && replace)) {
             StoreRestoration.checkIsFree(folder, replace);
+        } else if (folder != null && !dryRun) {
+            replaced.beforeFiles(beside, "", folder);
         }
         report(
                 backup,

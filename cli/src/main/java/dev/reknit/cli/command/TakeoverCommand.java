@@ -216,6 +216,7 @@ public final class TakeoverCommand implements Callable<Integer> {
                         "The backups are damaged: " + damage.get(0) + ". Repair them at the primary.");
             }
             List<Backup> complete = backups.backups().stream()
+                    .filter(each -> !each.isOfReplacedStore())
                     .filter(each -> each.missed().isEmpty())
                     .toList();
             if (complete.isEmpty()) {

@@ -99,7 +99,7 @@ public final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    /** Verifies the newest state and the shipped backups, and checks the keys of every generation. */
+    /** Verifies the newest state and all backups at a site, and checks the keys of every generation. */
     private int verifiedSite(Standby site, BackupTarget target) throws IOException {
         List<String> damage = new ArrayList<>();
         Map<String, JournalCopy> states = site.states();
@@ -119,11 +119,17 @@ public final class VerifyCommand implements Callable<Integer> {
                 verify(backups).forEach(text -> damage.add("repository " + each + ": " + text));
             }
         }
-        return report(
-                count,
-                damage,
-                new NeededKeys().add(site, target, arguments.keys()),
-                "Supply any missing key. A running primary ships damaged objects again, once you delete them.");
+        NeededKeys keys = new NeededKeys().add(site, target, arguments.keys());
+        String remedy = "Supply any missing key. A running primary ships damaged objects again, once you delete them.";
+        if (RepositoryArguments.hasRepository(target)) {
+            try (BackupRepository backups = RepositoryArguments.openToRead(target, arguments.keys())) {
+                count += backups.backups().size();
+                damage.addAll(verify(backups));
+                keys.add(backups, "");
+            }
+            remedy += " For damaged backups, run instead: reknit repair " + Texts.argument(target.toString());
+        }
+        return report(count, damage, keys, remedy);
     }
 
     private int report(int backups, List<String> damage, NeededKeys keys, String remedy) {

@@ -33,6 +33,7 @@ final class ConsoleBackups implements AutoCloseable {
         /** Returns the newest complete backup of each source. */
         Map<String, Optional<Backup>> lastGood() {
             return backups.stream()
+                    .filter(each -> !each.isOfReplacedStore())
                     .collect(Collectors.groupingBy(
                             Backup::source,
                             TreeMap::new,

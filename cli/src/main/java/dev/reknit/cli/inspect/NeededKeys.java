@@ -25,6 +25,8 @@ public final class NeededKeys {
     /** The copies that need each key, by its id. */
     private final SortedMap<String, List<String>> copies = new TreeMap<>();
 
+    private final List<String> unreadable = new ArrayList<>();
+
     /** Adds the backups of a repository. {@code name} distinguishes the repositories of a site; it may be empty. */
     public NeededKeys add(BackupRepository backups, String name) {
         backups.keys()
@@ -42,6 +44,7 @@ public final class NeededKeys {
             try (BackupRepository backups =
                     BackupRepository.open(target.read(each), RepositoryArguments.orNone(keys))) {
                 add(backups, each);
+                backups.unreadable().values().forEach(text -> unreadable.add("repository " + each + ": " + text));
             }
         }
         return this;
@@ -70,6 +73,11 @@ public final class NeededKeys {
             }
         }
         return missing;
+    }
+
+    /** Describes the shipped backups whose keys are unknown, because they cannot be read. */
+    public List<String> unreadable() {
+        return List.copyOf(unreadable);
     }
 
     public List<String> ids() {

@@ -18,6 +18,11 @@ public record KnownCopies(String site, String repository) {
         return new KnownCopies(Standby.siteOf(store), KnownRepository.addressIn(store));
     }
 
+    /** Returns whether a remembered address is a folder. A masked URL cannot be parsed. */
+    public static boolean isFolder(String address) {
+        return !address.isEmpty() && !address.contains("://");
+    }
+
     public List<String> all() {
         return Stream.of(repository, site).filter(each -> !each.isEmpty()).toList();
     }

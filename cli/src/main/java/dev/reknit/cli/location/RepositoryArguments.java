@@ -57,7 +57,7 @@ public final class RepositoryArguments extends KeyArguments {
 
     public static BackupRepository change(BackupTarget target, @Nullable KeyProvider keys, Duration wait) {
         try (Folder files = existing(target, "")) {
-            if (!(files instanceof ReadOnlyFolder || files instanceof RemoteFolder)) {
+            if (isShipped(files)) {
                 throw new CannotException("The backups in " + target
                         + " are a shipped copy. Change the repository that backup.to names.");
             }
@@ -65,6 +65,30 @@ public final class RepositoryArguments extends KeyArguments {
             throw new UncheckedIOException(e);
         }
         return target.write(orNone(keys), InstantSource.system(), wait, "");
+    }
+
+    /** Locks an existing repository for a backup that is encrypted only if one of its backups is. */
+    public BackupRepository extend(BackupTarget target) {
+        boolean isPlain;
+        try (BackupRepository backups = openToRead(target, keys())) {
+            isPlain = backups.unreadable().isEmpty()
+                    && backups.details().stream().allMatch(each -> each.key().isEmpty());
+        }
+        return change(target, isPlain ? null : keys(), Duration.ofSeconds(lockWait));
+    }
+
+    /** Returns whether backups are written to a place, as opposed to shipped there. It may be a site as well. */
+    public static boolean hasRepository(BackupTarget target) throws IOException {
+        if (target.path() != null) {
+            return isRepository(target.path());
+        }
+        try (Folder files = target.read("")) {
+            return !isShipped(files);
+        }
+    }
+
+    private static boolean isShipped(Folder files) {
+        return !(files instanceof ReadOnlyFolder || files instanceof RemoteFolder);
     }
 
     /** Opens a repository for reading; another process may write to it. */

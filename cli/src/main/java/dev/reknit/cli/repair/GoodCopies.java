@@ -156,7 +156,7 @@ public final class GoodCopies implements AutoCloseable {
         long id = Repair.id(store);
         // A backup that was made after the whole journal was lost has no store id, and counts as a separate source.
         List<BackupRepository.Details> all = backups.details().stream()
-                .filter(each -> each.backup().isStore())
+                .filter(each -> each.backup().isStore() && !each.backup().isOfReplacedStore())
                 .filter(each -> each.storeId() != 0 || !each.backup().hasDamagedStore())
                 .toList();
         if (id != 0) {

@@ -94,7 +94,8 @@ class AfterRestoreTest {
                         each -> each.get("name").asText(),
                         each -> each.get("history").asText().isEmpty())
                 .extracting(each -> each.toList())
-                .containsExactly(List.of("", true), List.of("", true), List.of("", false));
+                .containsExactly(
+                        List.of("", true), List.of("", true), List.of("replaced-store", true), List.of("", false));
         assertRestores(abandoned, service.backups);
         service.reknit(0, "takeover", service.site, "--to", standby);
         assertThat(ShippedShops.salesIn(standby, service.keys)).isEqualTo(good.sales());
@@ -109,7 +110,9 @@ class AfterRestoreTest {
 
         service.reknit(0, "backup", service.folder, "--to", service.backups, "--keep", "1 latest");
 
-        assertThat(service.listBackups()).hasSize(1);
+        assertThat(service.listBackups())
+                .extracting(each -> each.get("name").asText())
+                .containsExactly("replaced-store", "");
     }
 
     @Test
@@ -117,6 +120,7 @@ class AfterRestoreTest {
         Moment good = sellTwice(2);
         Moment abandoned = sellTwice(3);
         replaceAt(good);
+        service.reknit(0, "forget", service.backups, "replaced-store");
         for (int i = 0; i < 3; i++) {
             sellTwice(4);
         }
@@ -245,7 +249,7 @@ class AfterRestoreTest {
         Path former = service.folder;
         service.folder = service.newFolder();
 
-        service.reknit(0, "restore", service.backups, "--to", service.folder);
+        service.reknit(0, "restore", service.backups, "--to", service.folder, "--site", service.site);
 
         service.expect(backedUp);
         service.assertStartsAndShips();
@@ -277,10 +281,9 @@ class AfterRestoreTest {
     void restoredStore_displacesNeitherARunningPrimaryNorALaterRestore() {
         Path primary = service.folder;
         Path restored = service.newFolder();
-        service.reknit(0, "restore", service.backups, "--to", restored);
+        service.reknit(0, "restore", service.backups, "--to", restored, "--continue");
 
         service.with("ship.heartbeat", "100ms").serve(() -> {
-            service.shops.sell(2);
             service.folder = restored;
             assertThatThrownBy(service::load).hasMessageContaining("is running");
         });
@@ -312,7 +315,7 @@ class AfterRestoreTest {
         Path primary = service.folder;
         Path stale = service.newFolder();
         Map<String, Integer> backedUp = service.mark().sales();
-        service.reknit(0, "restore", service.backups, "--to", stale);
+        service.reknit(0, "restore", service.backups, "--to", stale, "--continue");
         skewClockOfRestore(stale, Duration.ofDays(1));
         replaceAt(sellTwice(2));
         service.with("backup.every", "0s").assertStartsAndShips();

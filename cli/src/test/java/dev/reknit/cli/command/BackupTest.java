@@ -235,8 +235,8 @@ class BackupTest {
         assertThat(Shelf.run("log", store).out()).contains("reknit.restore");
         String latest = Shelf.run("show", store, "OrderBook", "main").out();
         assertThat(Shelf.run("restore", target, "--to", store, "--replace", "--at", "2100-01-01")
-                        .code())
-                .isZero();
+                        .err())
+                .contains("is in the future");
         assertThat(Shelf.run("show", store, "OrderBook", "main").out()).isEqualTo(latest);
         Path alone = above.resolve("alone");
         assertThat(json(Shelf.run("restore", target, "OrderBook", "spare", "--to", alone, "--json"))

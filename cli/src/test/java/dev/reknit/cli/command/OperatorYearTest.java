@@ -2,6 +2,7 @@ package dev.reknit.cli.command;
 
 import static dev.reknit.cli.PackedStore.files;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.reknit.cli.PackedStore;
@@ -27,8 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An operator's year with an encrypted, keyed, shipped store: calls and documented commands in random order. After each
- * step the service starts and ships, and exit code 0 means that nothing was lost.
+ * An operator's year with an encrypted, keyed, shipped store: calls, documented commands and mistakes in random
+ * order. After each step the service starts and ships, and exit code 0 means that nothing was lost. Every state that a
+ * restore has replaced can still be restored at the end of each season.
  */
 @Tag("integration")
 @Timeout(900)
@@ -37,7 +39,7 @@ class OperatorYearTest {
     private static final int SHOPS = 40;
 
     /** How often each group of steps is shuffled and played. */
-    private static final int SEASONS = Integer.getInteger("reknit.seasons", SLOW ? 4 : 2);
+    private static final int SEASONS = Integer.getInteger("reknit.seasons", SLOW ? 4 : 1);
 
     private enum Step {
         CALLS,
@@ -51,7 +53,10 @@ class OperatorYearTest {
         RESTORE_AFTER_A_LOST_DISK,
         TAKEOVER,
         DAMAGE,
-        KEY_ROTATION
+        KEY_ROTATION,
+        WRONG_MOMENT,
+        TEST_COPY,
+        PLAIN_RESTORE_BEHIND_THE_SITE
     }
 
     private final List<String> played = new ArrayList<>();
@@ -60,6 +65,9 @@ class OperatorYearTest {
 
     /** The time of each shop's last erasure. */
     private final Map<String, Instant> erased = new HashMap<>();
+
+    /** The states that restores have replaced by others. */
+    private final List<Map<String, Integer>> replaced = new ArrayList<>();
 
     private ShippedShops service;
     private Random random;
@@ -73,13 +81,25 @@ class OperatorYearTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void everyStep_leavesAServiceThatStartsAndShips(long seed, @TempDir Path root) throws IOException {
-        random = new Random(seed);
         service = new ShippedShops(root);
+        playYear(seed, List.of(Step.values()), SEASONS);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void onePlaceForSiteAndBackups_losesNothing(long seed, @TempDir Path root) throws IOException {
+        service = new ShippedShops(root);
+        service.backups = service.site;
+        playYear(seed, SLOW ? List.of(Step.values()) : List.of(Step.WRONG_MOMENT, Step.KEY_ROTATION), 1);
+    }
+
+    private void playYear(long seed, List<Step> all, int seasons) throws IOException {
+        random = new Random(seed);
         try {
             service.serve(() -> service.shops.sellInAll(SHOPS));
             afterStep();
-            for (int season = 0; season < SEASONS; season++) {
-                List<Step> steps = new ArrayList<>(List.of(Step.values()));
+            for (int season = 0; season < seasons; season++) {
+                List<Step> steps = new ArrayList<>(all);
                 Collections.shuffle(steps, random);
                 for (Step each : steps) {
                     played.add(each.name());
@@ -95,6 +115,10 @@ class OperatorYearTest {
 
     private void afterStep() {
         service.assertStartsAndShips();
+        noteBackups();
+    }
+
+    private void noteBackups() {
         service.listBackups()
                 .forEach(each -> backedUp.putIfAbsent(each.get("number").asLong(), Map.copyOf(service.shops.sales)));
     }
@@ -116,6 +140,9 @@ class OperatorYearTest {
             }
             case DAMAGE -> damageAndRepair();
             case KEY_ROTATION -> rotateKey();
+            case WRONG_MOMENT -> tryMoments();
+            case TEST_COPY -> startATestCopy();
+            case PLAIN_RESTORE_BEHIND_THE_SITE -> restoreBehindTheSite();
         }
     }
 
@@ -147,14 +174,70 @@ class OperatorYearTest {
         boolean isLast = moment.equals(moments.get(moments.size() - 1));
         Path from = random.nextBoolean() && !isLast ? service.backups : service.site;
         service.reknit(0, "restore", from, "--to", service.folder, "--replace", "--at", moment.time());
-        service.expect(moment.sales());
+        restored(moment.sales());
+    }
+
+    /** Expects other sales. A backup that the restore has made must have the former ones. */
+    private void restored(Map<String, Integer> sales) {
+        noteBackups();
+        if (!sales.equals(service.shops.sales)) {
+            replaced.add(Map.copyOf(service.shops.sales));
+        }
+        service.expect(sales);
+    }
+
+    /** Restores a moment that is too early, perhaps starts the service, and then restores the right one. */
+    private void tryMoments() {
+        call();
+        Moment wrong = moments.get(moments.size() - 3);
+        Moment right = moments.get(moments.size() - 2);
+        service.reknit(0, "restore", service.backups, "--to", service.folder, "--replace", "--at", wrong.time());
+        restored(wrong.sales());
+        if (random.nextBoolean()) {
+            afterStep();
+        }
+        service.reknit(0, "restore", service.backups, "--to", service.folder, "--replace", "--at", right.time());
+        noteBackups();
+        service.expect(right.sales());
+    }
+
+    private void startATestCopy() {
+        Path production = service.folder;
+        service.folder = service.newFolder();
+        service.reknit(0, "restore", random.nextBoolean() ? service.backups : service.site, "--to", service.folder);
+        assertStartFails("is a copy");
+        service.folder = production;
+    }
+
+    private void restoreBehindTheSite() {
+        call();
+        service.folder = service.newFolder();
+        service.reknit(0, "restore", service.backups, "--to", service.folder, "--continue");
+        assertStartFails("reknit takeover");
+        service.folder = service.newFolder();
+        service.reknit(0, "takeover", service.site, "--to", service.folder);
+    }
+
+    private void assertStartFails(String reason) {
+        assertThatThrownBy(service::load).hasMessageContaining(reason);
+        service.notices.clear();
     }
 
     private void restoreAfterALostDisk() {
         Moment moment = call();
         service.folder = service.newFolder();
         if (random.nextBoolean()) {
-            service.reknit(0, "restore", service.site, "--to", service.folder, "--at", moment.time());
+            service.reknit(
+                    0,
+                    "restore",
+                    service.site,
+                    "--to",
+                    service.folder,
+                    "--at",
+                    moment.time(),
+                    "--continue",
+                    "--discard");
+            service.expect(moment.sales());
         } else {
             service.reknit(
                     0,
@@ -167,8 +250,8 @@ class OperatorYearTest {
                     "--at",
                     moment.time(),
                     "--continue");
+            restored(moment.sales());
         }
-        service.expect(moment.sales());
     }
 
     /** Retention or an erasure may have removed the moment, which the command has to report. */
@@ -190,7 +273,7 @@ class OperatorYearTest {
         boolean isPruned = service.listBackups().size() < backedUp.size();
         assertThat(said.code()).as("%s", said).isIn(isErasedSince || isPruned ? List.of(0, 1, 3) : List.of(0));
         if (said.code() != 3) {
-            service.expect(said.code() == 0 ? moment.sales() : service.load());
+            restored(said.code() == 0 ? moment.sales() : ShippedShops.salesIn(service.folder, service.keys));
         }
     }
 
@@ -227,8 +310,8 @@ class OperatorYearTest {
         String former = "k" + key;
         String next = "k" + ++key;
         service.useKeys(former, next);
-        service.reknit(1, "rekey", service.folder);
-        service.reknit(0, "rekey", service.backups);
+        service.reknit(0, "rekey", service.folder, "--encrypt-only");
+        service.reknit(0, "rekey", service.backups, "--encrypt-only");
         service.with("ship.grace", "0s").load();
         service.with("ship.grace", "24h").reknit(0, "rekey", service.site);
         service.useKeys(next);
@@ -239,6 +322,7 @@ class OperatorYearTest {
     }
 
     private void assertEveryBackupRestores() throws IOException {
+        List<Map<String, Integer>> restorable = new ArrayList<>();
         for (JsonNode each : service.listBackups()) {
             List<String> ids = new ArrayList<>();
             each.get("keys").forEach(id -> ids.add(id.asText()));
@@ -249,6 +333,8 @@ class OperatorYearTest {
             assertThat(ShippedShops.salesIn(restored, keys))
                     .as("backup %d", number)
                     .isEqualTo(backedUp.get(number));
+            restorable.add(backedUp.get(number));
         }
+        assertThat(replaced).isSubsetOf(restorable);
     }
 }

@@ -74,7 +74,7 @@ class PostgresBackupTest {
             deposit(4);
             stores.close();
             for (int i = 0; i < 2; i++) {
-                reknit("restore", backups, "--backup", 3 + i, "--to", url + "#" + places.get(i), "--replace");
+                reknit("restore", backups, "--backup", 6 + i, "--to", url + "#" + places.get(i), "--replace");
             }
             assertThat(deposit(1)).containsExactly(4L, 4L);
         }

@@ -206,6 +206,34 @@ public abstract class RepositoryContract extends Places {
         assertThat(named(repository, ".pack")).hasSize(1);
     }
 
+    @Test
+    void onePlaceForSiteAndBackups_isRekeyedAndVerifiedAsBoth() throws IOException {
+        String one = "one = " + "A".repeat(43) + "=\n";
+        String two = "two = " + "Q".repeat(43) + "=\n";
+        Path keys = Files.writeString(Files.createTempFile(above, "keys", ""), one);
+        String[] settings = {
+            "encryption=file:" + keys,
+            "ship.to=" + repository,
+            "ship.grace=0s",
+            "backup.to=" + repository,
+            "backup.onShutdown=on"
+        };
+        book("main", "first", settings);
+        reknit(0, "rekey", store, "--key-file", Files.writeString(keys, one + two), "--encrypt-only");
+        book("main", "second", settings);
+        reknit(1, "verify", repository, "--key-file", Files.writeString(keys, two));
+
+        reknit(0, "rekey", repository, "--key-file", Files.writeString(keys, one + two), "--encrypt-only");
+        book("main", "third", settings);
+        reknit(0, "rekey", repository, "--key-file", keys);
+
+        assertThat(reknit(0, "verify", repository, "--key-file", Files.writeString(keys, two)))
+                .doesNotStartWith("0 backups");
+        restore(0, "again", "--backup", 1, "--key-file", keys);
+        assertThat(restore(0, "store", "--replace", "--backup", 1, "--key-file", keys))
+                .contains("kept as backup 4");
+    }
+
     private String contents() throws IOException {
         StringBuilder text = new StringBuilder();
         for (String each : repository.list()) {

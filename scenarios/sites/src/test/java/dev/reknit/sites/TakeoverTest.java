@@ -411,7 +411,10 @@ class TakeoverTest {
         assertThatThrownBy(() -> book("", "ship.to=ftp://127.0.0.1/x"))
                 .hasMessageContaining("allowed: a folder, sftp://");
         assertThatThrownBy(() -> book("", "ship.to=" + at("first/in"))).hasMessageContaining("another disk");
-        assertThatThrownBy(() -> book("", "ship.to=")).hasMessageContaining("nothing is shipped");
+        try (Program program =
+                new Program("reknit.store.default.", List.of("folder=" + at("first"), "ship.every=1h"))) {
+            assertThatThrownBy(() -> ledger(program)).hasMessageContaining("nothing is shipped");
+        }
         assertThatThrownBy(() -> book("", "ship.every=0s")).hasMessageContaining("allowed: 1ms to");
         assertThatThrownBy(() -> book("", "onFailure=memory")).hasMessageContaining("after a takeover");
         assertThatThrownBy(() -> book("", link("nowhere"))).hasMessageContaining("is not opened");

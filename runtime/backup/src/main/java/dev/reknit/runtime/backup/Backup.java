@@ -1,5 +1,6 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.store.StoreLayout;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -112,6 +113,16 @@ public record Backup(
     /** Returns whether a store was already damaged when it was backed up. {@link #missed} names the files. */
     public boolean hasDamagedStore() {
         return missed.stream().map(FileNames::last).anyMatch(StoreLayout::isData);
+    }
+
+    /**
+     * Returns whether a restore has made this backup of a store that it replaced.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    public boolean isOfReplacedStore() {
+        return name.equals(ReplacedStoreBackup.NAME);
     }
 
     /** Returns a predicate for the paths that this backup does not cover, because they were excluded or unreadable. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.DiskFolder;
@@ -253,6 +254,17 @@ public final class BackupRepository implements AutoCloseable {
                     }
                     return backup.position();
                 }));
+    }
+
+    /**
+     * Backs up a closed store that a restore replaces, in the given source, or with null in a separate one.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    @SuppressWarnings("exports")
+    public Backup backUpReplaced(Folder store, @Nullable String source, @Nullable CopyInfo info) {
+        return attempt("back up " + store, () -> new ReplacedStoreBackup(storage, clock, store).run(source, info));
     }
 
     /** Iterates over a source. */

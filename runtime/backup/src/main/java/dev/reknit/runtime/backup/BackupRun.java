@@ -65,6 +65,7 @@ final class BackupRun {
         repository = catalog.repository() != 0 ? catalog.repository() : new SplittableRandom().nextLong() | 1;
         same = catalog.all().stream()
                 .filter(each -> each.backup().source().equals(source.name))
+                .filter(each -> !each.isFinished() || !each.backup().isOfReplacedStore())
                 .sorted(Comparator.comparing(Manifest::number).reversed())
                 .toList();
         kind = previous().isEmpty() ? BackupKind.FULL : options.kind();
@@ -161,7 +162,7 @@ final class BackupRun {
     }
 
     private Backup finish(Manifest done) throws IOException {
-        if (!source.isSavepoint) {
+        if (!source.isSavepoint && !done.backup().isOfReplacedStore()) {
             SuddenLoss.check(catalog, done, options.problems());
         }
         catalog.save(done);

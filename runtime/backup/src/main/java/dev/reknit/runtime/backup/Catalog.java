@@ -102,6 +102,11 @@ final class Catalog {
         return finished().filter(each -> each.backup().source().equals(source)).toList();
     }
 
+    /** Returns the finished backups without those of {@linkplain ReplacedStoreBackup replaced stores}. */
+    Stream<Manifest> regular() {
+        return finished().filter(each -> !each.backup().isOfReplacedStore());
+    }
+
     Stream<Manifest.StorePart> stores() {
         return finished().flatMap(Manifest::stores);
     }

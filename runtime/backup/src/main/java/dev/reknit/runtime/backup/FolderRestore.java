@@ -71,7 +71,7 @@ final class FolderRestore {
     /** The stores that are being restored, locked and marked as unfinished, by their paths in the backup. */
     private final Map<String, DiskFolder> stores = new HashMap<>();
 
-    /** The histories that the folders of these stores had before the restore. */
+    /** The histories that the folders of these stores had before the restore; none for a new folder. */
     private final Map<String, History> formerHistories = new HashMap<>();
 
     private final Set<String> damaged = new LinkedHashSet<>();
@@ -187,7 +187,7 @@ final class FolderRestore {
                 store.info()
                         .history()
                         .branch(
-                                History.Cause.RESTORE,
+                                formerHistories.containsKey(each.getKey()) ? History.Cause.RESTORE : History.Cause.COPY,
                                 store.position(),
                                 selection.manifest().backup().begun(),
                                 knownHistories(ofSource, each.getKey()))
@@ -374,7 +374,9 @@ final class FolderRestore {
             if (selection.restoresStoreAt(entry.path())) {
                 DiskFolder store = DiskFolder.open(place);
                 stores.put(entry.path(), store);
-                formerHistories.put(entry.path(), History.of(store));
+                if (UnfinishedRestore.isInPlace(store)) {
+                    formerHistories.put(entry.path(), History.of(store));
+                }
                 UnfinishedRestore unfinished = new UnfinishedRestore(store);
                 unfinished.begin("");
                 unfinished.clear();

@@ -2,6 +2,9 @@ package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.History;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,12 +52,18 @@ final class KnownFiles {
     /**
      * Prepares the backup of the store at a path relative to the source, using the store's files from earlier backups.
      */
-    StoreBackup store(Folder store, String path, BackupWriter writer) {
+    StoreBackup store(Folder store, String path, BackupWriter writer) throws IOException {
+        History history = History.of(store);
         Map<String, Entry> files = new HashMap<>();
         bases.stream()
                 .flatMap(Manifest::stores)
                 .filter(each -> each.mark().path().equals(path))
-                .forEach(each -> each.files(reader).forEach(files::putIfAbsent));
+                .forEach(each -> each.files(reader).forEach((name, entry) -> {
+                    // A segment of an abandoned history may have other records of the same number and size.
+                    if (!StoreLayout.isSegment(name) || each.info().history().sharedWith(history) >= entry.file() - 1) {
+                        files.putIfAbsent(name, entry);
+                    }
+                }));
         long lastKnownPack = reader.isRemote()
                 ? bases.stream()
                         .filter(Manifest::isFinished)

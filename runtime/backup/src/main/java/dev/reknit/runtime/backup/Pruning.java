@@ -40,7 +40,7 @@ final class Pruning {
 
     /** Returns the backups that the rules do not keep, assuming that the {@code upcoming} backups existed too. */
     List<Manifest> expired(Retention retention, String source, List<Backup> upcoming) {
-        List<Manifest> same = catalog.of(source);
+        List<Manifest> same = regular(source);
         Map<Backup, Origin> origins = same.stream().collect(Collectors.toMap(Manifest::backup, Manifest::origin));
         BiPredicate<Backup, Backup> isRestore = (before, after) -> {
             Origin earlier = origins.get(before);
@@ -78,12 +78,18 @@ final class Pruning {
         return same.stream().filter(each -> !kept.contains(each.backup())).toList();
     }
 
+    private List<Manifest> regular(String source) {
+        return catalog.regular()
+                .filter(each -> each.backup().source().equals(source))
+                .toList();
+    }
+
     List<Backup> keep(Retention retention, String source) throws IOException {
         List<Manifest> expired = expired(retention, source, List.of());
         if (expired.isEmpty()) {
             return List.of();
         }
-        List<Manifest> same = catalog.of(source);
+        List<Manifest> same = regular(source);
         Manifest newest = same.get(same.size() - 1);
         Manifest complete =
                 same.stream().filter(each -> each.backup().missed().isEmpty()).reduce(newest, (one, later) -> later);

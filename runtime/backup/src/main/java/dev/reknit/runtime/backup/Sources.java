@@ -68,7 +68,7 @@ final class Sources {
      * @param store null unless the source is a store
      */
     Match of(String path, @Nullable Folder store) throws IOException {
-        String owner = owner(store);
+        String owner = owner(label, store);
         String here = Origin.id(path, owner);
         for (Manifest each : catalog.all()) {
             if (each.origin().placeId().equals(here) || each.origin().sourceId().equals(here)) {
@@ -88,7 +88,7 @@ final class Sources {
         return new Match(isTaken(path, storeId, isCopy) ? path + "#" + here : path, here);
     }
 
-    private String owner(@Nullable Folder store) throws IOException {
+    static String owner(String label, @Nullable Folder store) throws IOException {
         if (store == null) {
             return label.isEmpty() ? "host " + SharedFiles.thisHost() : "label " + label;
         }
@@ -103,7 +103,7 @@ final class Sources {
     }
 
     private List<Manifest> newestOfEachSource() {
-        List<Manifest> all = new ArrayList<>(catalog.finished().toList());
+        List<Manifest> all = new ArrayList<>(catalog.regular().toList());
         Collections.reverse(all);
         Set<String> seen = new HashSet<>();
         all.removeIf(each -> !seen.add(each.backup().source()));

@@ -46,6 +46,7 @@ final class StoreBackup {
     private final SortedMap<String, Entry> files = new TreeMap<>();
     private long position;
     private boolean audited = true;
+    private @Nullable CopyInfo described;
     private final Map<String, Entry> taken = new HashMap<>();
 
     StoreBackup(
@@ -63,6 +64,18 @@ final class StoreBackup {
         this.writer = writer;
         this.reader = reader;
         this.keys = keys;
+    }
+
+    /**
+     * Makes this the backup of a replaced store, whose segments are all read, since it may have diverged from its
+     * backups.
+     *
+     * @param info null to read it from the store
+     */
+    StoreBackup ofReplaced(@Nullable CopyInfo info) {
+        described = info;
+        known.keySet().removeIf(StoreLayout::isSegment);
+        return this;
     }
 
     /** Stores the data files, and returns their entries by name, so that the caller can add them in traversal order. */
@@ -110,11 +123,13 @@ final class StoreBackup {
     }
 
     private CopyInfo info(Folder copy) throws IOException {
-        return new CopyInfo(
-                History.of(store),
-                StoreFiles.endsWithClose(copy) ? position - 1 : position,
-                StoreLayout.copyId(store),
-                !History.isUnknown(store));
+        return described != null
+                ? described
+                : new CopyInfo(
+                        History.of(store),
+                        StoreFiles.endsWithClose(copy) ? position - 1 : position,
+                        StoreLayout.copyId(store),
+                        !History.isUnknown(store));
     }
 
     private static List<String> keysOf(Folder copy) throws IOException {
@@ -173,20 +188,25 @@ final class StoreBackup {
             taken.put(part.name(), before);
             return;
         }
-        long[] at = {0};
-        ContentWriter.Stored stored = writer.store(
-                (into, from, length) -> {
-                    int most = (int) Math.min(length, part.end() - at[0]);
-                    int read = most == 0 ? 0 : file.read(at[0], ByteBuffer.wrap(into, from, most));
-                    at[0] += read;
-                    return read == 0 ? -1 : read;
-                },
-                part.end(),
-                PackedRecord::of); // Avoid Zstandard, so that every application can read the backup.
+        ContentWriter.Stored stored = content(file, part.end(), writer);
         if (stored.bytes() < part.end()) {
             throw new IOException(part.name() + " became shorter while it was read");
         }
         taken.put(part.name(), entry.with(stored.pieces()));
+    }
+
+    /** Stores the first bytes of a file. */
+    static ContentWriter.Stored content(DataFile file, long end, BackupWriter writer) throws IOException {
+        long[] at = {0};
+        return writer.store(
+                (into, from, length) -> {
+                    int most = (int) Math.min(length, end - at[0]);
+                    int read = most == 0 ? 0 : file.read(at[0], ByteBuffer.wrap(into, from, most));
+                    at[0] += read;
+                    return read == 0 ? -1 : read;
+                },
+                end,
+                PackedRecord::of); // Avoid Zstandard, so that every application can read the backup.
     }
 
     /**

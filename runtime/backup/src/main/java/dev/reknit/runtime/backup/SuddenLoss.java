@@ -42,7 +42,7 @@ final class SuddenLoss {
      */
     private static List<Manifest> predecessors(Catalog catalog, Manifest next) {
         String path = Origin.path(next.backup().source());
-        return catalog.finished()
+        return catalog.regular()
                 .filter(each -> each.backup().source().equals(next.backup().source())
                         || (!next.backup().isStore()
                                 && each.backup().isStore()

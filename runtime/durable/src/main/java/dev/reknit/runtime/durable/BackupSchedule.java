@@ -271,7 +271,9 @@ public final class BackupSchedule {
 
     private Backup backUp(
             BackupRepository backups, Store store, KnownRepository known, BackupOptions options, Duration period) {
-        List<Details> own = Archive.detailsOf(backups, backups.sourceOf(StoreBackups.files(store)));
+        List<Details> own = Archive.detailsOf(backups, backups.sourceOf(StoreBackups.files(store))).stream()
+                .filter(each -> !each.backup().isOfReplacedStore())
+                .toList();
         own.forEach(each -> count(each.backup()));
         if (openedAt >= 0) {
             spareFormerStore(backups, store, own);
@@ -313,6 +315,7 @@ public final class BackupSchedule {
         List<Details> all = !own.isEmpty()
                 ? own
                 : backups.details().stream()
+                        .filter(each -> !each.backup().isOfReplacedStore())
                         .filter(each ->
                                 each.path().equals(String.valueOf(store.files())) && hosts.contains(each.host()))
                         .toList();

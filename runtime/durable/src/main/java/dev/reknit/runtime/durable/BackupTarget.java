@@ -67,11 +67,18 @@ public final class BackupTarget {
         try {
             return path != null
                             && (!Files.isDirectory(path)
-                                    || SharedFiles.list(path).stream().anyMatch(BackupFile::isStored))
+                                    || (SharedFiles.list(path).stream().anyMatch(BackupFile::isStored)
+                                            && (shipped.isEmpty() || !isSite())))
                     ? new ReadOnlyFolder(path)
                     : SiteRepositories.read(location.text(), loader, shipped);
         } catch (IOException e) {
             throw StoreException.on("Cannot read the backups in " + this, e);
+        }
+    }
+
+    private boolean isSite() {
+        try (Standby site = site()) {
+            return site != null;
         }
     }
 

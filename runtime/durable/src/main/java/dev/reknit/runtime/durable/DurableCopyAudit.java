@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.backup.RetainedJournal;
+import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ForwardingStore;
@@ -19,6 +20,7 @@ import java.nio.BufferUnderflowException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +52,27 @@ public final class DurableCopyAudit implements CopyAudit, StoreLayout.JournalPru
     }
 
     @Override
+    public boolean hasChangesAfter(long position, Folder store, @Nullable KeyProvider keys) {
+        StoreView view = StoreView.of(store, keys);
+        if (view.first() > position + 1 || view.flaw() != null) {
+            return true;
+        }
+        AtomicBoolean isFound = new AtomicBoolean();
+        view.read(position + 1, (at, type, data) -> {
+            if (type != RecordType.RUN && type != RecordType.DECLARATION) {
+                isFound.set(true);
+            }
+        });
+        return isFound.get();
+    }
+
+    @Override
     public Repository repository(Folder repository, Folder store, @Nullable KeyProvider keys) {
         BackupRepository backups = BackupRepository.open(repository, keys);
         Map<Long, String> broken = backups.broken();
         Instant newest = StoreBackups.of(backups, backups.sourceOf(store)).stream()
-                .filter(each -> !each.hasDamagedStore() && !broken.containsKey(each.number()))
+                .filter(each ->
+                        !each.hasDamagedStore() && !each.isOfReplacedStore() && !broken.containsKey(each.number()))
                 .map(Backup::ended)
                 .reduce((one, later) -> later)
                 .orElse(null);

@@ -12,6 +12,7 @@ import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.ObjectImport;
 import dev.reknit.runtime.durable.history.SourceCopies;
 import dev.reknit.runtime.durable.history.Timeline;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.DataFile;
@@ -73,6 +74,22 @@ public final class StoreRestore {
     private List<JournalCopy> shipped = List.of();
     private @Nullable Folder replaced;
     private @Nullable Instant reached;
+    private boolean succeeds;
+    private Safeguard safeguard = (target, next, files) -> {};
+
+    /** Preserves the data that a restore is about to replace. */
+    @Internal
+    @FunctionalInterface
+    public interface Safeguard {
+        /**
+         * Called before the target is modified. An exception ends the restore.
+         *
+         * @param next the history of the restored store; null if only objects are restored
+         * @param files the files of the restored store, if it is a backup as it is; otherwise null
+         */
+        @SuppressWarnings("exports")
+        void beforeWrite(Folder target, @Nullable History next, @Nullable Folder files) throws IOException;
+    }
 
     /**
      * Prepares a restore.
@@ -107,6 +124,23 @@ public final class StoreRestore {
      */
     public StoreRestore continuing(boolean does) {
         continues = does;
+        return this;
+    }
+
+    /**
+     * Sets whether a store in a new folder may take its original's site, even without {@link #continuing}. By default
+     * it is a copy.
+     */
+    @Internal
+    public StoreRestore succeeding(boolean does) {
+        succeeds = does;
+        return this;
+    }
+
+    /** Sets the safeguard. By default, replaced data is lost. */
+    @Internal
+    public StoreRestore guardedBy(Safeguard guard) {
+        safeguard = guard;
         return this;
     }
 
@@ -172,12 +206,19 @@ public final class StoreRestore {
                 refuseDamaged(backup, files);
             }
             String copyId = continuedCopyId();
-            History restored = history.branch(History.Cause.RESTORE, backup.position(), asOf, knownHistories(target));
+            History restored = history.branch(cause(target), backup.position(), asOf, knownHistories(target));
+            safeguard.beforeWrite(target, restored, files);
             finish(copy(files, target), restored, copyId);
             return backup.position();
         } catch (IOException e) {
             throw failure(target, e);
         }
+    }
+
+    private History.Cause cause(Folder target) throws IOException {
+        return continues || succeeds || UnfinishedRestore.isInPlace(target)
+                ? History.Cause.RESTORE
+                : History.Cause.COPY;
     }
 
     /** Returns the histories of the backups, of the site, and of the target, which must not have been modified yet. */
@@ -289,9 +330,10 @@ public final class StoreRestore {
         Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline));
         isExact = !archive.lacksErasedRecords(timeline, null);
         History branched = archive.history()
-                .branch(History.Cause.RESTORE, timeline.last(), asOf(archive.moment()), knownHistories(target));
+                .branch(cause(target), timeline.last(), asOf(archive.moment()), knownHistories(target));
         History history = isExact ? branched : branched.lackingErased();
         String copyId = continuedCopyId();
+        safeguard.beforeWrite(target, history, null);
         if (!isStaged || !archive.isJoined()) {
             finish(write(archive, timeline, files, target), history, copyId);
             return timeline.last();
@@ -475,6 +517,7 @@ public final class StoreRestore {
                         isNew || alone ? List.of(timeline.of(identity)) : timeline.withPartners(identity);
                 recipes.forEach(each -> check(each, moment));
                 isExact = !archive.lacksErasedRecords(timeline, recipes);
+                safeguard.beforeWrite(target, null, null);
                 writer.write(
                         timeline.load(recipes),
                         StoreFiles.settings(isNew ? archive.state().files() : folder, keys),

@@ -88,6 +88,7 @@ final class Shipping implements ShippingListener {
                 lease == null ? Terms.Guard.NONE : lease.guard(),
                 settings.heartbeat(site),
                 SystemTime.INSTANCE);
+        tenure.useKeys(settings.keys());
         if (settings.maxLossNanos() == 0) {
             tenure.shipSynchronously();
         }

@@ -130,11 +130,14 @@ public final class ShippingDecorator implements StoreDecorator {
         }
     }
 
-    /** Returns the shipping settings, or null if the store is not shipped. */
+    /** Returns the shipping settings, or null if the store is not shipped. An empty {@code to} switches it off. */
     static @Nullable StoreSettings settings(StoreSettings own) {
         StoreSettings settings = own.part("ship", ShippingSettings.WORDS);
         if (!settings.text(ShippingSettings.TO, "").isEmpty()) {
             return settings;
+        }
+        if (settings.text(ShippingSettings.TO, "unset").isEmpty()) {
+            return null;
         }
         for (String each : ShippingSettings.WORDS) {
             if (!settings.text(each, "").isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.shipping;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.quorum.Quorum;
 import dev.reknit.runtime.quorum.QuorumException;
@@ -9,6 +10,7 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.CopyInfo;
 import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.JournalCopy;
 import dev.reknit.runtime.store.internal.SmallFiles;
@@ -358,6 +360,34 @@ public final class Standby implements AutoCloseable {
         } catch (IOException damaged) {
             return "";
         }
+    }
+
+    /**
+     * Records the copies that a restore has seen, before it writes to a folder. The restored store abandons no other
+     * records at its site.
+     *
+     * @param ownEnd the last position of the store that is replaced; it counts if that store was shipped
+     */
+    @Internal
+    @SuppressWarnings("exports")
+    public static void recordSeen(Folder target, long ownEnd, List<CopyInfo> copies) throws IOException {
+        Ticket ticket;
+        try {
+            ticket = Ticket.in(target);
+        } catch (IOException damaged) {
+            ticket = Ticket.NONE;
+        }
+        Map<Long, Long> seen = new HashMap<>(Objects.requireNonNullElse(ticket.seen(), Map.of()));
+        if (ticket.token() != 0) {
+            seen.merge(
+                    History.isUnknown(target)
+                            ? ticket.history()
+                            : History.of(target).id(),
+                    ownEnd,
+                    Math::max);
+        }
+        copies.forEach(each -> seen.merge(each.history().id(), each.lastRecord(), Math::max));
+        ticket.withSeen(seen).saveIn(target);
     }
 
     /**

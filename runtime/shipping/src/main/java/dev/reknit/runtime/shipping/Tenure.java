@@ -3,9 +3,12 @@ package dev.reknit.runtime.shipping;
 import dev.reknit.runtime.shipping.Terms.Term;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.CopyAudit;
 import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import dev.reknit.runtime.time.Clock;
@@ -16,14 +19,15 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The right of one store to ship to one site, as determined by the site's {@link Terms}. A {@link StoreFailedException}
- * from this class means that the store does not have this right, and must stop. A restored store has the right to
- * continue at the site of its original, unless that is running, or the site has a {@link History} that the restore has
- * not replaced. Only one thread begins terms; any thread may confirm them.
+ * from this class means that the store does not have this right, and must stop. A store that was restored as the
+ * successor of its original may continue at its site, unless the original is running, or the site has records or a
+ * {@link History} that the restore has not seen. Only one thread begins terms; any thread may confirm them.
  */
 final class Tenure {
     /** The name of the object that an operator creates to confirm that the site is empty because its data was lost. */
@@ -45,6 +49,7 @@ final class Tenure {
     private volatile String copyId;
     private volatile History history;
     private volatile boolean isSynchronous;
+    private volatile @Nullable KeyProvider keys;
     private Ticket ticket;
     private long shippedPosition;
     private long shippedMillis;
@@ -78,7 +83,7 @@ final class Tenure {
         history = History.of(folder);
         ticket = Ticket.in(folder);
         if (isRestored() && !ticket.ending().isEmpty()) {
-            ticket = Ticket.NONE; // The store that had to stop has been replaced.
+            ticket = Ticket.NONE.withSeen(ticket.seen()); // The store that had to stop has been replaced.
         }
         if (!ticket.ending().isEmpty()) {
             throw new StoreFailedException(ticket.ending(), null);
@@ -113,8 +118,13 @@ final class Tenure {
             return last;
         }
         Download download = new Download(site, ObjectName.STORE);
-        Manifest there = isRestored() ? download.newestIndex() : null;
-        if (there != null && supersedesTheSite(download, there)) {
+        Manifest there = isRestored() || isNew() ? download.newestIndex() : null;
+        if (there != null && isCopyOf(last, download, there)) {
+            throw notOurs("it has another store, last shipped by " + last.holder()
+                    + ", of which this is a copy. To replace" + " that store, restore again with --replace --site "
+                    + quoted(site) + " while no primary is running");
+        }
+        if (there != null && isRestored() && supersedesTheSite(download, there)) {
             return last;
         }
         rejectUnreplacedHistory(download, there);
@@ -122,6 +132,16 @@ final class Tenure {
         throw ticket().owns(terms.read(ticket().token()))
                 ? takenOver(next == null || ticket().owns(next) ? last : next)
                 : notOurs("it has another store, last shipped by " + last.holder());
+    }
+
+    /** Returns whether this is a copy of the store at the site, which no restore has declared its successor. */
+    private boolean isCopyOf(Term last, Download download, Manifest there) throws IOException {
+        Map<Long, Long> seen = ticket().seen();
+        if (isRestored() && (seen == null || seen.containsKey(there.history().id()))) {
+            return false;
+        }
+        Heartbeat beat = Heartbeat.latest(site, last.token());
+        return !copyId.equals(beat == null ? "" : beat.copyId()) && isSameStore(download, there);
     }
 
     /** Returns whether the site has this store, in a history that a restore has replaced with the store's own. */
@@ -223,6 +243,7 @@ final class Tenure {
         long shared = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
         cut = -1;
         if (index == null ? isRestored() : supersedesTheSite(download, index)) {
+            rejectUnseenRecords(download, index, shared, position);
             cut = Math.min(shared, position);
             abandonedUpTo = position;
             shipped(0, 0);
@@ -240,6 +261,35 @@ final class Tenure {
             listener.siteDamage("the shipments after position " + there.position() + " are missing");
         }
         shipped(position, there == null ? 0 : there.millis());
+    }
+
+    /** Throws if the site has records that the restored store lacks, and that its restore has not seen. */
+    private void rejectUnseenRecords(Download download, @Nullable Manifest there, long shared, long position) {
+        Map<Long, Long> seen = ticket().seen();
+        if (seen == null || there == null) {
+            return;
+        }
+        long known = Math.max(shared, seen.getOrDefault(there.history().id(), 0L));
+        if (position > known
+                && (there.position() < position
+                        || hasChangesAfter(known, new ShippedFolder(download, there.files())))) {
+            throw new StoreFailedException(
+                    "The store in " + folder + " cannot be shipped to " + site + ": the site has calls from position "
+                            + (known + 1) + " to " + position + ", which the restore of this store has not seen. To get"
+                            + " them, run: reknit takeover " + quoted(site)
+                            + " --to EMPTY_FOLDER. To abandon them, restore"
+                            + " again with --replace --site " + quoted(site),
+                    null);
+        }
+    }
+
+    /** Returns whether a journal may have more after a position than the records that a restart leaves. */
+    private boolean hasChangesAfter(long position, Folder files) {
+        try {
+            return CopyAudit.all().stream().allMatch(each -> each.hasChangesAfter(position, files, keys));
+        } catch (StoreException unreadable) {
+            return true;
+        }
     }
 
     /**
@@ -358,6 +408,11 @@ final class Tenure {
         isSynchronous = true;
     }
 
+    /** Sets, before the first term, the keys with which the journal at the site can be read. */
+    void useKeys(@Nullable KeyProvider provider) {
+        keys = provider;
+    }
+
     static String holder(Folder folder) {
         return folder + " (" + SharedFiles.thisProcess() + ")";
     }
@@ -397,6 +452,10 @@ final class Tenure {
         String why = "The store in " + folder + " rejects writes: " + by.holder()
                 + (by.isTakeover() ? " has taken over" : ", of which this is an older copy, has advanced")
                 + ", with token " + by.token()
+                + (by.isTakeover()
+                        ? ""
+                        : ". To return to this store, stop the other, back this one up, and restore that backup here with --replace --site "
+                                + quoted(site))
                 + ". Acknowledged calls that were not shipped stay in this store; list them: reknit stranded "
                 + quoted(folder) + " " + quoted(site);
         try {

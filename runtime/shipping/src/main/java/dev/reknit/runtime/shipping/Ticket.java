@@ -8,7 +8,9 @@ import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param ending why the store has stopped permanently; empty if it has not
  * @param history the id of the history that the store had during its last term
  * @param hasUnshippedErasure whether the site may still have records that the store has erased
+ * @param seen by history id, the last position that the restores since the last term have seen, and may abandon; null
+ *     if there was no restore, or an earlier release has made it
  */
 record Ticket(
         long token,
@@ -32,8 +36,9 @@ record Ticket(
         long resumedAt,
         String ending,
         long history,
-        boolean hasUnshippedErasure) {
-    static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "", 0, false);
+        boolean hasUnshippedErasure,
+        @Nullable Map<Long, Long> seen) {
+    static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "", 0, false, null);
     static final String FILE = StoreLayout.TICKET;
 
     private static final int MAX_CLAIMS = 16;
@@ -47,25 +52,37 @@ record Ticket(
                 .distinct()
                 .limit(MAX_CLAIMS)
                 .toList();
-        return new Ticket(token, site, last, resumedAt, ending, history, hasUnshippedErasure);
+        return new Ticket(token, site, last, resumedAt, ending, history, hasUnshippedErasure, seen);
     }
 
     Ticket holding(Terms.Term term, Site at, History shipped) {
         return new Ticket(
-                        term.token(), at.toString(), claims, Long.MAX_VALUE, ending, shipped.id(), hasUnshippedErasure)
+                        term.token(),
+                        at.toString(),
+                        claims,
+                        Long.MAX_VALUE,
+                        ending,
+                        shipped.id(),
+                        hasUnshippedErasure,
+                        null)
                 .claiming(term.claim());
     }
 
     Ticket resumed(long position) {
-        return new Ticket(token, site, claims, Math.min(resumedAt, position), ending, history, hasUnshippedErasure);
+        return new Ticket(
+                token, site, claims, Math.min(resumedAt, position), ending, history, hasUnshippedErasure, seen);
     }
 
     Ticket ended(String why) {
-        return new Ticket(token, site, claims, resumedAt, why, history, hasUnshippedErasure);
+        return new Ticket(token, site, claims, resumedAt, why, history, hasUnshippedErasure, seen);
     }
 
     Ticket withUnshippedErasure(boolean has) {
-        return new Ticket(token, site, claims, resumedAt, ending, history, has);
+        return new Ticket(token, site, claims, resumedAt, ending, history, has, seen);
+    }
+
+    Ticket withSeen(@Nullable Map<Long, Long> positions) {
+        return new Ticket(token, site, claims, resumedAt, ending, history, hasUnshippedErasure, positions);
     }
 
     static Ticket in(Folder folder) throws IOException {
@@ -85,7 +102,16 @@ record Ticket(
                 in.readLong(),
                 in.readUTF(),
                 in.available() > 0 ? in.readLong() : 0,
-                in.available() > 0 && in.readBoolean());
+                in.available() > 0 && in.readBoolean(),
+                in.available() > 0 ? readSeen(in) : null);
+    }
+
+    private static Map<Long, Long> readSeen(DataInputStream in) throws IOException {
+        Map<Long, Long> seen = new HashMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            seen.put(in.readLong(), in.readLong());
+        }
+        return seen;
     }
 
     Ticket saveIn(Folder folder) throws IOException {
@@ -100,6 +126,13 @@ record Ticket(
             out.writeUTF(ending);
             out.writeLong(history);
             out.writeBoolean(hasUnshippedErasure);
+            if (seen != null) {
+                out.writeInt(seen.size());
+                for (Map.Entry<Long, Long> each : seen.entrySet()) {
+                    out.writeLong(each.getKey());
+                    out.writeLong(each.getValue());
+                }
+            }
         }));
         return this;
     }

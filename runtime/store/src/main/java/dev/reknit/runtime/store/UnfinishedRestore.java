@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.internal.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,14 @@ public final class UnfinishedRestore implements Folder {
      */
     public UnfinishedRestore(Folder folder) {
         this.folder = folder;
+    }
+
+    /** Returns whether a folder has or had a store, so that a restore to it replaces that store, and is no copy. */
+    @Internal
+    public static boolean isInPlace(Folder folder) throws IOException {
+        return folder.list().stream()
+                .anyMatch(each ->
+                        StoreLayout.isData(each) || StoreLayout.isBounds(each) || each.equals(StoreLayout.TICKET));
     }
 
     /** Returns the note that an unfinished restore passed to {@link #begin}; null if there is no such restore. */

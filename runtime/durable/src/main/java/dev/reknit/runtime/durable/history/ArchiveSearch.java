@@ -160,6 +160,7 @@ public final class ArchiveSearch {
             CopyInfo info = each.info();
             Long before = ends.put(info.history().id(), info.lastRecord());
             if (isEarlier(info.history(), selected)
+                    && !each.backup().isOfReplacedStore()
                     && moment.isBehind(each.backup())
                     && !info.leadsTo(selected)
                     && (before == null || before < info.lastRecord())) {
@@ -228,6 +229,9 @@ public final class ArchiveSearch {
         List<End> ends = new ArrayList<>();
         for (Details each : all) {
             Backup backup = each.backup();
+            if (isOutdated(each, others)) {
+                continue;
+            }
             addEnd(
                     ends,
                     selected,
@@ -242,6 +246,12 @@ public final class ArchiveSearch {
                     new End(each.info().history(), each.info().lastRecord(), each.asOf(), null, each));
         }
         return ends;
+    }
+
+    /** Returns whether a backup is of a replaced store that lacked calls, as a volume snapshot does. */
+    private boolean isOutdated(Details backup, List<JournalCopy> others) {
+        CopyInfo whole = new CopyInfo(backup.info().history(), backup.backup().position(), null, true);
+        return backup.backup().isOfReplacedStore() && SourceCopies.isBehind(whole, all, others);
     }
 
     private void addEnd(List<End> ends, History selected, CopyInfo info, End whole) {
@@ -341,8 +351,9 @@ public final class ArchiveSearch {
     }
 
     private @Nullable Archive leadingTo(Store store, History history) throws IOException {
-        List<Details> lineage =
-                all.stream().filter(each -> each.info().leadsTo(history)).toList();
+        List<Details> lineage = all.stream()
+                .filter(each -> each.info().leadsTo(history) && !isOutdated(each, List.of()))
+                .toList();
         for (int i = lineage.size() - 1; i >= 0 && lineage.get(i).backup().position() + 1 >= store.first(); i--) {
             Backup last = lineage.get(i).backup();
             StoreState state = backups.findStore(source, moment::isBefore, last::equals);

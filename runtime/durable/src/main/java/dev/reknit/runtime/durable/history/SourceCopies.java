@@ -87,17 +87,27 @@ public final class SourceCopies {
      */
     public List<JournalCopy> join(Folder folder, JournalCopy own, List<JournalCopy> atSite) {
         CopyInfo info = own.info();
-        boolean isBehind = Stream.concat(
-                        atSite.stream().map(JournalCopy::info),
-                        Archive.detailsOf(backups, source).stream().map(BackupRepository.Details::info))
-                .anyMatch(each ->
-                        Math.min(each.lastRecord(), each.history().sharedWith(info.history())) > info.lastRecord());
-        boolean mayBeStale =
-                isBehind || (atSite.isEmpty() && !Standby.siteOf(folder).isEmpty());
+
+        boolean mayBeStale = isBehind(info, Archive.detailsOf(backups, source), atSite)
+                || (atSite.isEmpty() && !Standby.siteOf(folder).isEmpty());
         return Stream.concat(
                         Stream.of(mayBeStale ? new JournalCopy(own.files(), info, Instant.EPOCH) : own),
                         atSite.stream())
                 .toList();
+    }
+
+    /** Returns whether a backup or another copy has later records of a copy's history. */
+    public static boolean isBehind(CopyInfo info, List<BackupRepository.Details> backups, List<JournalCopy> others) {
+        return Stream.concat(
+                        others.stream().map(JournalCopy::info), backups.stream().map(BackupRepository.Details::info))
+                .anyMatch(each -> each.reachIn(info.history()) > info.lastRecord());
+    }
+
+    /** Returns whether a folder has the source's own store in any state, as opposed to a copy or another store. */
+    public boolean isOriginalIn(Folder folder) throws IOException {
+        return hasId(folder)
+                && StoreLayout.copyId(folder)
+                        .equals(Objects.requireNonNull(newest).info().copyId());
     }
 
     private boolean hasId(Folder folder) throws IOException {

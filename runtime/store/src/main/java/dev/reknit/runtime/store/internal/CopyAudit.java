@@ -28,6 +28,11 @@ public interface CopyAudit {
      */
     List<Flaw> missingFiles(Folder store, @Nullable KeyProvider keys);
 
+    /** Returns false if the log has only the records of starts and shutdowns after a position. */
+    default boolean hasChangesAfter(long position, Folder store, @Nullable KeyProvider keys) {
+        return true;
+    }
+
     /** Checks that every backup of a repository has all its chunks, without reading them. */
     Repository repository(Folder repository, Folder store, @Nullable KeyProvider keys);
 

@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record CopyInfo(
         History history, long lastRecord, @Nullable String copyId, boolean isRecorded) {
+    /** Returns the last position up to which this copy has the records of a history. */
+    public long reachIn(History other) {
+        return Math.min(lastRecord, history.sharedWith(other));
+    }
+
     /** Returns whether all data of the copy belongs to a history. */
     public boolean leadsTo(History other) {
         return lastRecord <= history.sharedWith(other);
