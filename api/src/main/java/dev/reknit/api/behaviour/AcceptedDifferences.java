@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The entries of {@code api/differences.txt} for one release. That file describes its format.
@@ -41,11 +41,11 @@ record AcceptedDifferences(Set<String> failing, Set<String> uncompilable) {
         return failing.stream().map(AcceptedDifferences::classOf).toList();
     }
 
-    /** Returns a message for each failure without an entry, and for each entry of a selected class without a failure. */
-    List<String> violations(List<ExecutedCase> cases, Collection<String> selectedClasses) {
+    /** Returns a message for each failure without an entry, and for each due entry without a failure. */
+    List<String> violations(List<ExecutedCase> cases, Predicate<String> isDue) {
         List<String> violations = new ArrayList<>();
         Set<String> unused = new TreeSet<>(failing);
-        unused.removeIf(each -> !selectedClasses.contains(classOf(each)));
+        unused.removeIf(isDue.negate());
         for (ExecutedCase each : cases) {
             if (each.failure().isPresent()) {
                 String entry = failing.contains(each.name()) ? each.name() : each.method();
@@ -59,7 +59,7 @@ record AcceptedDifferences(Set<String> failing, Set<String> uncompilable) {
         return violations;
     }
 
-    private static String classOf(String test) {
+    static String classOf(String test) {
         return test.replaceFirst("[$#].*", "");
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.api.behaviour;
 
 import dev.reknit.api.SupportedTypes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,11 +115,18 @@ final class ReleaseSources {
         Set<String> changed = new HashSet<>();
         for (String each : paths) {
             if (!Files.exists(current.resolve(each))
-                    || Files.mismatch(root.resolve(each), current.resolve(each)) >= 0) {
+                    || !withoutTier(root.resolve(each)).equals(withoutTier(current.resolve(each)))) {
                 changed.add(each);
             }
         }
         return changed;
+    }
+
+    /** A test that has moved to {@code -Pfull} is still the same test. */
+    private static String withoutTier(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1)
+                .replace("import org.junit.jupiter.api.Tag;\n", "")
+                .replaceAll("@Tag\\(\"integration\"\\)\\s*", "");
     }
 
     private static boolean namesAny(JavaSource source, Set<String> pages) {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * The steps of {@code .ci/release-tests} before and after Maven runs in the checkout of a release.
  *
  * <p>A test is eligible if it names only exported types, or runs the command line. Other tests are deleted from the
- * checkout, because they need not compile against later jars. No file is edited.
+ * checkout, because they need not compile against later jars. No test is edited.
  */
 public final class ReleaseTests {
     private final Path current;
@@ -29,14 +29,17 @@ public final class ReleaseTests {
         this.accepted = AcceptedDifferences.read(current.resolve("api/differences.txt"), release);
     }
 
-    /** Takes {@code CURRENT CHECKOUT RELEASE}, and then {@code select all|changed PATTERN} or {@code judge}. */
+    /**
+     * Takes {@code CURRENT CHECKOUT RELEASE}, and then {@code select all|changed PATTERN} or {@code judge
+     * complete|partial}.
+     */
     public static void main(String[] arguments) throws IOException {
         ReleaseTests tests = new ReleaseTests(Path.of(arguments[0]), Path.of(arguments[1]), arguments[2]);
         if (arguments[3].equals("select")) {
             tests.select(arguments[4].equals("all"), Pattern.compile(arguments[5]));
             return;
         }
-        List<String> violations = tests.judge();
+        List<String> violations = tests.judge(arguments[4].equals("complete"));
         if (!violations.isEmpty()) {
             violations.forEach(each -> System.out.println("  " + each));
             System.out.println(
@@ -56,7 +59,7 @@ public final class ReleaseTests {
         List<JavaSource> eligible = sources.all().stream()
                 .filter(sources::usesProductFromOutside)
                 .filter(source -> sources.withFixtures(List.of(source)).stream()
-                        .noneMatch(each -> accepted.uncompilable().contains(each.type())))
+                        .noneMatch(each -> accepted.uncompilable().contains(each.type()) && !isReplaced(each)))
                 .toList();
         List<String> listed = accepted.failingClasses();
         requireAmong(listed, eligible);
@@ -73,11 +76,20 @@ public final class ReleaseTests {
         for (JavaSource each : sources.all()) {
             if (!needed.contains(each) && each.path().contains("/src/test/")) {
                 Files.delete(checkout.resolve(each.path()));
+            } else if (isReplaced(each)) {
+                Files.write(checkout.resolve(each.path()), Files.readAllBytes(current.resolve(each.path())));
             }
         }
         System.out.printf(
                 "%s: running %d of %d test classes; the current build runs the others unchanged.%n",
                 release, selected.size(), tests.size());
+    }
+
+    /** Returns whether a fixture does not compile, and its current version can take its place. */
+    private boolean isReplaced(JavaSource source) {
+        return accepted.uncompilable().contains(source.type())
+                && !source.isTest()
+                && Files.exists(current.resolve(source.path()));
     }
 
     private void requireAmong(Collection<String> listed, List<JavaSource> sources) throws IOException {
@@ -106,12 +118,20 @@ public final class ReleaseTests {
     }
 
     /** Returns the results that {@code api/differences.txt} does not predict. */
-    List<String> judge() throws IOException {
+    List<String> judge(boolean isComplete) throws IOException {
         List<ExecutedCase> cases = ExecutedCase.readAll(checkout);
         long failed = cases.stream().filter(each -> each.failure().isPresent()).count();
         System.out.printf("%s: %d of %d cases differ.%n", release, failed, cases.size());
-        return cases.isEmpty()
-                ? List.of("No test has run.")
-                : accepted.violations(cases, Files.readAllLines(checkout.resolve("selected.txt")));
+        if (cases.isEmpty()) {
+            return List.of("No test has run.");
+        }
+        List<String> selected = Files.readAllLines(checkout.resolve("selected.txt"));
+        return accepted.violations(
+                cases,
+                isComplete
+                        ? entry -> selected.contains(AcceptedDifferences.classOf(entry))
+                        : entry -> cases.stream()
+                                .anyMatch(each -> each.name().equals(entry)
+                                        || each.method().equals(entry)));
     }
 }

@@ -63,13 +63,29 @@ class ReleaseTestsTest {
     }
 
     @Test
+    void testInAnotherTier_isUnchanged() throws IOException {
+        String path = TESTS + "ApiTest.java";
+        write(current, path, Files.readString(released.resolve(path)).replace("class", "@Tag(\"integration\")\nclass"));
+        assertThat(select(false)).isEmpty();
+    }
+
+    @Test
     void changedResource_selectsItsModule() throws IOException {
         write(current, "core/src/test/resources/settings.properties", "changed");
         assertThat(select(false)).containsExactly("p.ApiTest", "p.CommandTest");
     }
 
     @Test
-    void uncompilableFixture_isLeftOutWithItsTests() throws IOException {
+    void uncompilableFixture_isReplacedByItsCurrentVersion() throws IOException {
+        write(current, TESTS + "Fixture.java", "adapted");
+        accept("internal: Hidden is gone\n  1234567 p.Fixture\n  1234567 p.CommandTest");
+        assertThat(select(true)).containsExactly("p.ApiTest");
+        assertThat(released.resolve(TESTS + "Fixture.java")).hasContent("adapted");
+    }
+
+    @Test
+    void uncompilableFixtureWithoutSuccessor_isLeftOutWithItsTests() throws IOException {
+        Files.delete(current.resolve(TESTS + "Fixture.java"));
         accept("internal: Hidden is gone\n  1234567 p.Fixture");
         assertThat(select(true)).containsExactly("p.CommandTest");
         assertThat(released.resolve(TESTS + "Fixture.java")).doesNotExist();
@@ -93,6 +109,13 @@ class ReleaseTestsTest {
     void entryWithoutFailure_isAViolation() throws IOException {
         accept("wording: sum\n  1234567 p.ApiTest#adds");
         assertThat(judge("")).singleElement().asString().startsWith("p.ApiTest#adds does not fail");
+    }
+
+    @Test
+    void entryThatHasNotRun_isAViolationUnlessTheRunWasStopped() throws IOException {
+        accept("wording: sum\n  1234567 p.ApiTest#subtracts");
+        assertThat(judge("")).hasSize(1);
+        assertThat(new ReleaseTests(current, released, "1234567").judge(false)).isEmpty();
     }
 
     @Test
@@ -123,7 +146,7 @@ class ReleaseTestsTest {
                 "core/target/surefire-reports/TEST-p.ApiTest-smoke.xml",
                 "<testsuite><testcase classname='p.ApiTest(smoke)' name='adds(int[], long)[2]'>" + outcome
                         + "</testcase></testsuite>");
-        return new ReleaseTests(current, released, "1234567").judge();
+        return new ReleaseTests(current, released, "1234567").judge(true);
     }
 
     private static void write(Path root, String path, String text) throws IOException {
