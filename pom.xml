@@ -69,6 +69,10 @@
         <full.phase>none</full.phase>
         <slow.phase>none</slow.phase>
         <slow.newer.java.phase>none</slow.newer.java.phase>
+        <!-- -Plint, -Pfull and -Pslow check the format, and run Error Prone. The default option has no effect. -->
+        <lint.phase>none</lint.phase>
+        <lint.option>-Werror</lint.option>
+        <errorprone.option>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=dev.reknit.Redundant,picocli.CommandLine.Spec,picocli.CommandLine.Option</errorprone.option>
         <!-- Whether tests run at their full size; see the profile. -->
         <reknit.slow>false</reknit.slow>
         <!-- The seed of random tests. If it is empty, as with -Pslow, each run draws its own. -->
@@ -427,7 +431,7 @@
                                     <!-- The first joined string would cost a program's start tens of milliseconds. -->
                                     <arg>-XDstringConcat=inline</arg>
                                     <arg>--should-stop=ifError=FLOW</arg>
-                                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=dev.reknit.Redundant,picocli.CommandLine.Spec,picocli.CommandLine.Option</arg>
+                                    <arg>${lint.option}</arg>
                                 </compilerArgs>
                                 <annotationProcessorPaths>
                                     <path>
@@ -595,7 +599,7 @@
                 <executions>
                     <execution>
                         <id>format</id>
-                        <phase>verify</phase>
+                        <phase>${lint.phase}</phase>
                         <goals>
                             <goal>check</goal>
                         </goals>
@@ -819,10 +823,20 @@
                 </plugins>
             </build>
         </profile>
+        <!-- The static checks of -Pfull, without its tests. -->
+        <profile>
+            <id>lint</id>
+            <properties>
+                <lint.phase>verify</lint.phase>
+                <lint.option>${errorprone.option}</lint.option>
+            </properties>
+        </profile>
         <!-- All integration tests, at their ordinary size. -->
         <profile>
             <id>full</id>
             <properties>
+                <lint.phase>verify</lint.phase>
+                <lint.option>${errorprone.option}</lint.option>
                 <full.phase>integration-test</full.phase>
             </properties>
         </profile>
@@ -834,7 +848,6 @@
                 <verify.phase>none</verify.phase>
                 <full.phase>integration-test</full.phase>
                 <japicmp.skip>true</japicmp.skip>
-                <spotless.check.skip>true</spotless.check.skip>
             </properties>
         </profile>
         <!-- Uses the classes of the previous build as they are. Maven would compile nearly all modules again. -->
@@ -865,6 +878,8 @@
         <profile>
             <id>slow</id>
             <properties>
+                <lint.phase>verify</lint.phase>
+                <lint.option>${errorprone.option}</lint.option>
                 <full.phase>integration-test</full.phase>
                 <slow.phase>${integration.phase}</slow.phase>
                 <slow.newer.java.phase>${newer.java.phase}</slow.newer.java.phase>

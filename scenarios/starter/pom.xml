@@ -42,7 +42,7 @@
                 <executions>
                     <execution>
                         <id>projects</id>
-                        <phase>${verify.phase}</phase>
+                        <phase>${integration.phase}</phase>
                         <goals>
                             <goal>install</goal>
                             <goal>run</goal>

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GraphEncodingTest {
@@ -45,6 +46,7 @@ class GraphEncodingTest {
     }
 
     @Test
+    @Tag("integration")
     void chainOfAMillion_isReadWithoutRecursion() {
         Node first = new Node(0);
         Node last = first;
@@ -63,6 +65,7 @@ class GraphEncodingTest {
     }
 
     @Test
+    @Tag("integration")
     void chainOfAMillionByFinalFields_isReadWithoutRecursion() {
         Cell cells = null;
         for (int i = 0; i < 1_000_000; i++) {

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random changes of a random graph, with keys whose hash and order change, against a description taken before. */
@@ -70,6 +71,7 @@ class SnapshotPropertyTest {
     }
 
     @Test
+    @Tag("integration")
     void randomChanges_takenBackToTheVerySameGraph() {
         long seed = Long.getLong("reknit.seed", System.nanoTime());
         for (int round = 0; round < ROUNDS; round++) {

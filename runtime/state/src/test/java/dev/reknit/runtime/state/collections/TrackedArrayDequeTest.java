@@ -3,10 +3,12 @@ package dev.reknit.runtime.state.collections;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedArrayDequeTest {
     @Test
+    @Tag("integration")
     void randomPrograms_resultsAndContentsAreThoseOfAnArrayDeque() {
         Twin<Deque<Item>> twin =
                 new Twin<>(TrackedArrayDeque::new, ArrayDeque::new, Collection::toArray, Steps.ofDeques());

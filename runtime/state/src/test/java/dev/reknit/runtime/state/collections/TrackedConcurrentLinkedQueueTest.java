@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedConcurrentLinkedQueueTest {
     @Test
+    @Tag("integration")
     void randomPrograms_resultsAndContentsAreThoseOfAConcurrentLinkedQueue() {
         Twin<ConcurrentLinkedQueue<Item>> twin = new Twin<>(
                 TrackedConcurrentLinkedQueue::new, ConcurrentLinkedQueue::new, Collection::toArray, Steps.ofQueues());

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedCopyOnWriteArrayListTest {
     @Test
+    @Tag("integration")
     void randomPrograms_resultsAndContentsAreThoseOfACopyOnWriteArrayList() {
         List<Twin.Step<CopyOnWriteArrayList<Item>>> steps = new ArrayList<>();
         Steps.ofLists().forEach(step -> steps.add(step::on));
@@ -24,6 +26,7 @@ class TrackedCopyOnWriteArrayListTest {
     }
 
     @Test
+    @Tag("integration")
     void randomProgramsOfSets_resultsAndContentsAreThoseOfACopyOnWriteArraySet() {
         List<Twin.Step<CopyOnWriteArraySet<Item>>> steps = Steps.ofCollections();
         steps.add((set, random) -> {

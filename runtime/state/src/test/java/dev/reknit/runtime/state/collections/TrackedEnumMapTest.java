@@ -11,6 +11,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedEnumMapTest {
@@ -32,6 +33,7 @@ class TrackedEnumMapTest {
 
     @Test
     @SuppressWarnings({"unchecked", "rawtypes"}) // Keys of wrong types are tried as well.
+    @Tag("integration")
     void randomPrograms_giveAndLeaveWhatEnumMapDoes() {
         List<Object> keys = new ArrayList<>(Arrays.asList(Sort.values()));
         keys.add(null);

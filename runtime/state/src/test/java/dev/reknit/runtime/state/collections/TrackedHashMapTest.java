@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedHashMapTest {
@@ -19,6 +20,7 @@ class TrackedHashMapTest {
     private final Map<String, Object> before = Map.copyOf(map);
 
     @Test
+    @Tag("integration")
     void randomPrograms_giveAndLeaveWhatHashMapDoes() {
         MapTwin.run(2_000, ReentrantOperations.ALL, (tracked, random) -> {
             boolean nulls = random.nextBoolean();
@@ -28,6 +30,7 @@ class TrackedHashMapTest {
     }
 
     @Test
+    @Tag("integration")
     void randomProgramsWithKeysThatMayChange_giveAndLeaveWhatHashMapDoes() {
         MapTwin.run(1_000, ReentrantOperations.ALL, (tracked, random) -> {
             boolean nulls = random.nextBoolean();

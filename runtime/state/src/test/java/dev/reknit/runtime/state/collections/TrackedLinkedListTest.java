@@ -3,10 +3,12 @@ package dev.reknit.runtime.state.collections;
 import java.util.Collection;
 import java.util.LinkedList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedLinkedListTest {
     @Test
+    @Tag("integration")
     void randomPrograms_resultsAndContentsAreThoseOfALinkedList() {
         List<Twin.Step<LinkedList<Item>>> steps = Steps.ofDeques();
         Steps.ofLists().forEach(step -> steps.add(step::on));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedPriorityQueueTest {
@@ -26,6 +27,7 @@ class TrackedPriorityQueueTest {
     }
 
     @Test
+    @Tag("integration")
     void randomPrograms_resultsAndHeapAreThoseOfAPriorityQueue() {
         List<Twin.Step<PriorityQueue<Item>>> steps = Steps.ofQueues();
         // Changes within an action are seen or not, as the capacity will have it.
@@ -34,6 +36,7 @@ class TrackedPriorityQueueTest {
     }
 
     @Test
+    @Tag("integration")
     void randomProgramsWithComparisonsThatThrow_heapIsAsBroken() {
         Failing order = new Failing();
         List<Twin.Step<PriorityQueue<Item>>> steps = new ArrayList<>();

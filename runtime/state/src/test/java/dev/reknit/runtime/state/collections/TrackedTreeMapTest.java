@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedTreeMapTest {
@@ -35,6 +36,7 @@ class TrackedTreeMapTest {
     }
 
     @Test
+    @Tag("integration")
     void programs_asTheJdkAndTakenBackExactly() {
         OrderedPrograms.run(new Twin());
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedTreeSetTest {
@@ -36,6 +37,7 @@ class TrackedTreeSetTest {
     }
 
     @Test
+    @Tag("integration")
     void programs_asTheJdkAndTakenBackExactly() {
         OrderedPrograms.run(new Twin());
     }
