@@ -100,7 +100,10 @@ public final class Freeze {
     private void backups() throws IOException {
         try (Application application = start(Setup.backedUp())) {
             writeCheckpoints(application);
-            expect("backups-first", application.run("backup", "state"));
+            if (!application.run("backup").equals("1")) {
+                throw new IOException("The scheduled backup has run first; write the fixture on an idle machine");
+            }
+            expect("backups-first", application.run("state"));
             writeJournal(application);
             expect("backups", application.run("backup", "state"));
 
