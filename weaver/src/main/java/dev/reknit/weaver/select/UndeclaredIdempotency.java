@@ -27,11 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Warns where the annotations do not show whether a call is repeated. That is the case for a method or pool with
- * {@code HttpFailures} that has neither {@code @Idempotent} nor a request that the runtime can read, and for an
+ * {@code HttpFailures} that has neither {@code @Idempotent} nor a request that the runtime can read, for an
+ * undeclared SQL or gRPC call with a repeating policy, and for an
  * undeclared method with a repeating policy that calls a method which may forbid the repetition.
  */
 final class UndeclaredIdempotency {
     private static final Type HTTP_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/HttpFailures");
+    private static final Type SQL_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/SqlFailures");
+    private static final Type GRPC_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/GrpcFailures");
     private static final String PROBE = "Ldev/reknit/Probe;";
 
     private final ClassPlan plan;
@@ -61,10 +64,18 @@ final class UndeclaredIdempotency {
 
         /** Returns whether the HTTP method of each call decides on its idempotency. */
         boolean dependsOnRequest() {
-            return !isDeclared()
-                    && classify != null
+            return !isDeclared() && has(HTTP_FAILURES);
+        }
+
+        /** Returns whether a SQL or gRPC call is idempotent only by default. */
+        boolean isAssumedIdempotent() {
+            return !isDeclared() && !has(HTTP_FAILURES) && (has(SQL_FAILURES) || has(GRPC_FAILURES));
+        }
+
+        private boolean has(Type classifier) {
+            return classify != null
                     && classify.values().get("value") instanceof List<?> classifiers
-                    && classifiers.contains(HTTP_FAILURES);
+                    && classifiers.contains(classifier);
         }
     }
 
@@ -97,6 +108,12 @@ final class UndeclaredIdempotency {
                     "has no request among its arguments or in its result, so a search of its code would decide whether"
                             + " a call is repeated; add @Idempotent if executing the request twice is safe, as for a GET,"
                             + " and otherwise @Idempotent(false)");
+        } else if (classify != null && repeating(method) != null && of(method).isAssumedIdempotent()) {
+            problems.warning(
+                    WeaveCode.IDEMPOTENCY_UNDECLARED,
+                    subject(method, classify.values()),
+                    "is repeated even if the server has executed the call and only its reply is missing; add @Idempotent"
+                            + " if executing the call twice is safe, as for a query, and otherwise @Idempotent(false)");
         }
     }
 
@@ -106,10 +123,24 @@ final class UndeclaredIdempotency {
             return;
         }
         List<String> undeclared = new ArrayList<>();
+        List<String> assumed = new ArrayList<>();
         for (MethodModel each : methods(face)) {
-            if (each.annotation(PROBE).isEmpty() && needsSearch(each, of(pool.field(), face, each))) {
-                undeclared.add(each.display());
+            if (each.annotation(PROBE).isEmpty()) {
+                Qualifiers qualifiers = of(pool.field(), face, each);
+                if (needsSearch(each, qualifiers)) {
+                    undeclared.add(each.display());
+                } else if (qualifiers.isAssumedIdempotent()) {
+                    assumed.add(each.display());
+                }
             }
+        }
+        if (!assumed.isEmpty()) {
+            problems.warning(
+                    WeaveCode.IDEMPOTENCY_UNDECLARED,
+                    new Subject(type, null, pool.field(), pool.applied().values(), index),
+                    "repeats " + String.join(", ", assumed)
+                            + " on another member even if only the reply is missing; add @Idempotent to the field or to each"
+                            + " such method if executing the call twice is safe, and otherwise @Idempotent(false)");
         }
         if (!undeclared.isEmpty()) {
             problems.warning(

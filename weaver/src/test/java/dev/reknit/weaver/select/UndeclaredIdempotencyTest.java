@@ -9,6 +9,7 @@ import dev.reknit.Idempotent;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.runtime.classify.GrpcFailures;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.classify.SqlFailures;
 import dev.reknit.runtime.event.WeaveCode;
@@ -173,5 +174,35 @@ class UndeclaredIdempotencyTest {
         assertThat(problems(Pools.class, WeaveCode.REPEAT_MAY_BE_WITHHELD))
                 .map(Problem::member)
                 .containsExactly("throughUndeclared()");
+    }
+
+    @Classify(SqlFailures.class)
+    static class Orders {
+        List<Api> members;
+
+        @Redundant(from = "members")
+        Api pool;
+
+        @Retry
+        void place() {}
+
+        @Hedge
+        @Classify(GrpcFailures.class)
+        void quote() {}
+
+        @Retry
+        @Idempotent(false)
+        void declared() {}
+
+        @Retry(maxRetries = 0)
+        @CircuitBreaker
+        void notRepeated() {}
+    }
+
+    @Test
+    void sqlAndGrpcCalls_areReportedIfAPolicyRepeatsThem() {
+        assertThat(problems(Orders.class, WeaveCode.IDEMPOTENCY_UNDECLARED))
+                .map(Problem::member)
+                .containsExactlyInAnyOrder("place()", "quote()", "pool");
     }
 }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A failure to get a connection is {@linkplain Verdict#NOT_EXECUTED not executed}, a lost connection or a timeout
  * {@linkplain Verdict#TRANSIENT transient}, and a deadlock or serialization failure a {@linkplain Verdict#CONFLICT
  * conflict}. Constraint violations, invalid data and syntax errors are answers.
+ *
+ * <p>A transaction may have committed although its connection was lost, so declare whether the method is
+ * {@link dev.reknit.Idempotent}. An undeclared method is retried, and the build warns of it.
  */
 public final class SqlFailures implements Classifier {
     private static final Getter STATE = Getter.of("getSQLState", "java.sql.SQLException");
