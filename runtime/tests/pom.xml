@@ -110,7 +110,10 @@
                         <include>dev.reknit.runtime.StatePlacesTest</include>
                         <include>dev.reknit.runtime.TranslatingFutureTest</include>
                         <include>dev.reknit.runtime.backup.BackedUpTest</include>
+                        <include>dev.reknit.runtime.bulkhead.AbandonedInnerCallsTest</include>
                         <include>dev.reknit.runtime.bulkhead.UnfinishedWorkTest</include>
+                        <include>dev.reknit.runtime.circuitbreaker.SharedBreakerTest</include>
+                        <include>dev.reknit.runtime.combinations.IneffectivePoliciesTest</include>
                         <include>dev.reknit.runtime.combinations.NestedCallsTest</include>
                         <include>dev.reknit.runtime.config.DefaultsTest</include>
                         <include>dev.reknit.runtime.durable</include>
@@ -118,6 +121,7 @@
                         <include>dev.reknit.runtime.redundancy.PoolTestingTest</include>
                         <include>dev.reknit.runtime.retry.FailureCostTest</include>
                         <include>dev.reknit.runtime.scope</include>
+                        <include>dev.reknit.runtime.timeout.WorkersInVirtualTimeTest</include>
                     </includes>
                     <excludes>
                         <exclude>dev.reknit.runtime.durable.checkpoint.UnwovenShelf</exclude>

@@ -9,7 +9,7 @@
 
     <artifactId>reknit-scenarios-remote</artifactId>
     <name>Reknit: remote calls</name>
-    <description>Policies and pools around HTTP, gRPC and JDBC clients, against servers on loopback.</description>
+    <description>Policies and pools around HTTP, gRPC, Redis and JDBC clients, against servers on loopback.</description>
 
     <dependencies>
         <dependency>
@@ -87,6 +87,18 @@
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>s3</artifactId>
             <version>2.59.7</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>redis.clients</groupId>
+            <artifactId>jedis</artifactId>
+            <version>8.0.2</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-sample-postgres</artifactId>
+            <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
     </dependencies>

@@ -30,7 +30,8 @@ import java.time.temporal.ChronoUnit;
  * because that would complete it without stopping its work.
  *
  * <p>A call inside a call that the same bulkhead has admitted belongs to that call, and uses its permit.
- * Asynchronous inner calls use that permit one at a time; the others need permits of their own.
+ * Inner calls that are asynchronous or run on Reknit's threads use that permit one at a time; the others need
+ * permits of their own.
  *
  * <p>On a class or interface, it applies to every instance method that is not private, abstract or synthetic, each with
  * its own permits. A method annotation replaces the class annotation. Subclasses and implementations inherit it for the

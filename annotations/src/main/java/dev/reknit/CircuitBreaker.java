@@ -31,8 +31,9 @@ import java.time.temporal.ChronoUnit;
  * failed. A cancelled call is not counted. Nor is an attempt that never reached the callee for a local reason, such as
  * a rejection by a {@link RateLimit} or a {@link Bulkhead}.
  *
- * <p>A call inside a call that the same breaker has admitted belongs to that call: it takes no second trial, and only
- * the outer outcome counts.
+ * <p>A call counts once, together with its inner calls on the same breaker, unless it survives the failure of one; then
+ * these count in its place. Inner calls share a trial, and an open breaker rejects them. If callers keep cancelling or
+ * interrupting the trials, beyond {@link #delay()} or {@link #minimumCalls()}, the breaker closes.
  *
  * <p>On a class or interface, it applies to every instance method that is not private, abstract or synthetic, each with
  * its own breaker unless {@link #scope()} specifies otherwise. A method annotation replaces the class annotation.

@@ -84,7 +84,7 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
     /**
      * Returns the last failure that the breaker has recorded. That failure belongs to an earlier call. It is not set as
      * the {@linkplain #getCause() cause}, so that code that inspects causes does not mistake it for the outcome of the
-     * rejected call.
+     * rejected call. It may contain another caller's data, so the message names only its class.
      *
      * @return null if the breaker was forced open or has seen only slow calls, and after deserialization
      */

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -29,6 +30,7 @@ final class BackgroundWork implements Simulation {
     private static final long SAMPLE_MILLIS = 10;
 
     private final VirtualTime time;
+    private final WorkerTurns workers;
 
     /** The lock of the time. It guards the activities and the fields below them. */
     private final Object lock;
@@ -68,7 +70,8 @@ final class BackgroundWork implements Simulation {
         }
     }
 
-    BackgroundWork(VirtualTime time, Object lock) {
+    BackgroundWork(VirtualTime time, Object lock, WorkerTurns workers) {
+        this.workers = workers;
         this.time = time;
         this.lock = lock;
     }
@@ -103,6 +106,16 @@ final class BackgroundWork implements Simulation {
         } finally {
             end(activity);
         }
+    }
+
+    @Override
+    public Runnable onWorker(Runnable task, CompletableFuture<?> outcome) {
+        return time.isAutoAdvancing() ? workers.add(task, outcome) : task;
+    }
+
+    @Override
+    public void awaitWorkers(CompletableFuture<?> outcome) {
+        workers.await(outcome);
     }
 
     private Activity begin(boolean inBackground) {
@@ -277,7 +290,7 @@ final class BackgroundWork implements Simulation {
                     }
                     TimeUnit.MILLISECONDS.sleep(SAMPLE_MILLIS);
                 } else {
-                    time.moveTo(Math.min(next, due), true);
+                    time.moveTo(Math.min(next, due), WorkerTurns.Move.SLEEP);
                     if (time.elapsedNanos() >= due) {
                         return false;
                     }

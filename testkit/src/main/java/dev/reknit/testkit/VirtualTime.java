@@ -4,6 +4,7 @@ import dev.reknit.runtime.internal.BackgroundTask;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Simulation;
+import dev.reknit.testkit.WorkerTurns.Move;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,11 +34,15 @@ import org.jspecify.annotations.Nullable;
  * never runs a task itself: even a task that is due immediately waits for the next advance, which may be by
  * {@link Duration#ZERO}.
  *
+ * <p>In auto-advancing mode, Reknit's worker threads and their callers take turns: the time moves only while all of them
+ * wait, and the sleep that ends first moves it. A thread that stays blocked on something else, such as a latch,
+ * counts as waiting after a moment of real time, and one that computes or reads a socket after five seconds.
+ *
  * <p>The runs of workflows take part: the time stops whenever a run is due, and moves on once every run waits or has
  * ended. A run in the background never moves the time itself. A step that stays blocked on something other than this
  * clock for five seconds of real time is left behind.
  *
- * <p>Thread-safe. If several threads advance time at once, the order of tasks is not deterministic; use
+ * <p>Thread-safe. If threads of the test advance time at once, the order of tasks is not deterministic; use
  * {@linkplain #manual() manual} time for such tests.
  */
 public final class VirtualTime implements Clock, Scheduler {
@@ -58,7 +63,8 @@ public final class VirtualTime implements Clock, Scheduler {
             new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
     private final List<Throwable> failures = new ArrayList<>();
 
-    private final BackgroundWork background = new BackgroundWork(this, lock);
+    private final WorkerTurns workers = new WorkerTurns();
+    private final BackgroundWork background = new BackgroundWork(this, lock, workers);
 
     /** The virtual time elapsed since creation. */
     private long nowNanos;
@@ -117,7 +123,7 @@ public final class VirtualTime implements Clock, Scheduler {
         if (background.isInBackground()) {
             background.await(nanos, () -> false);
         } else if (isMovedBySleepers()) {
-            moveTo(due, true);
+            moveTo(due, nanos < TimeUnit.DAYS.toNanos(Hanging.LONGEST_DAYS) ? Move.SLEEP : Move.HANG);
         } else {
             waitUntil(due);
         }
@@ -135,7 +141,9 @@ public final class VirtualTime implements Clock, Scheduler {
         if (background.isInBackground()) {
             background.park(() -> parkUntil(nanos));
         } else if (isMovedBySleepers()) {
-            runTasksUpTo(Math.min(dueAfter(nanos), nextTask()));
+            // A running worker may be about to end the wait, and so may a sleeping one when it wakes.
+            long due = Math.min(dueAfter(workers.isAnyRunning() ? 0 : nanos), workers.nextWakeUp());
+            runTasksUpTo(Math.min(due, nextTask()), Thread.currentThread().isInterrupted() ? Move.ADVANCE : Move.PARK);
         } else {
             parkUntil(nanos);
         }
@@ -177,7 +185,7 @@ public final class VirtualTime implements Clock, Scheduler {
      * @return false if no task is pending; time has not moved then
      */
     public boolean advanceToNext() {
-        long due = background.settle();
+        long due = settle();
         synchronized (lock) {
             if (due == Long.MAX_VALUE && tasks.isEmpty()) {
                 return false;
@@ -203,7 +211,7 @@ public final class VirtualTime implements Clock, Scheduler {
         var future = stage.toCompletableFuture();
         var unused = future.whenComplete((value, failure) -> wake());
         while (!future.isDone()) {
-            background.settle();
+            settle();
             if (!future.isDone() && !advanceToNext()) {
                 synchronized (lock) {
                     if (tasks.isEmpty() && !future.isDone()) {
@@ -303,21 +311,33 @@ public final class VirtualTime implements Clock, Scheduler {
         }
     }
 
+    boolean isAutoAdvancing() {
+        return autoAdvance;
+    }
+
+    /** Returns when all other work waits or has ended, with the next time at which work or a task is due. */
+    private long settle() {
+        workers.skipOtherCallers();
+        boolean unused = workers.awaitTurn(elapsedNanos(), Move.ADVANCE);
+        return Math.min(background.settle(), workers.nextWakeUp());
+    }
+
     private void advanceTo(long nanos) {
+        workers.skipOtherCallers();
         if (!background.hasSources()) {
-            runTasksUpTo(nanos);
+            runTasksUpTo(nanos, Move.ADVANCE);
             return;
         }
         for (long next = background.settle();
                 elapsedNanos() < nanos || (next <= nanos && next != Long.MAX_VALUE);
                 next = background.settle()) {
-            runTasksUpTo(Math.min(next, nanos));
+            runTasksUpTo(Math.min(next, nanos), Move.ADVANCE);
         }
     }
 
-    private void runTasksUpTo(long nanos) {
+    private void runTasksUpTo(long nanos, Move move) {
         try {
-            moveTo(nanos, false);
+            moveTo(nanos, move);
         } catch (InterruptedException impossible) {
             throw new AssertionError(impossible);
         }
@@ -326,16 +346,23 @@ public final class VirtualTime implements Clock, Scheduler {
     /**
      * Runs the tasks that are due up to a time, and then sets the clock to that time.
      *
-     * @param sleeping whether an interrupt ends the advance, as it ends a sleep
+     * @throws InterruptedException only if the move is a sleep
      */
-    void moveTo(long nanos, boolean sleeping) throws InterruptedException {
+    void moveTo(long nanos, Move move) throws InterruptedException {
         moving.set(moving.get() + 1);
         try {
-            for (Task due = nextUpTo(nanos); due != null; due = nextUpTo(nanos)) {
-                run(due);
-                if (sleeping && Thread.interrupted()) {
-                    throw new InterruptedException();
+            while (workers.awaitTurn(nanos, move)) {
+                Task due = nextUpTo(nanos);
+                if (due == null) {
+                    return;
                 }
+                run(due);
+                if (move.sleeps() && Thread.currentThread().isInterrupted()) {
+                    break;
+                }
+            }
+            if (move.sleeps() && Thread.interrupted()) {
+                throw new InterruptedException();
             }
         } finally {
             moving.set(moving.get() - 1);

@@ -3,9 +3,12 @@ package dev.reknit.reactor;
 import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.CircuitBreaker;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Guard;
 import dev.reknit.testkit.ReknitTest;
+import dev.reknit.testkit.VirtualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -62,5 +65,24 @@ class PublishersTest {
 
         slow.requestUnbounded();
         assertThat(signals).hasSize(9);
+    }
+
+    @Test
+    void zippedCalls_succeedAgainAfterAnOutage(VirtualTime time) {
+        Guard breaker = Guard.of("prices", policy(CircuitBreaker.class));
+        for (int i = 0; i < 20; i++) {
+            Publishers.guard(breaker, Mono.error(new IllegalStateException()))
+                    .onErrorComplete()
+                    .block();
+        }
+        Mono<String> price =
+                Publishers.guard(breaker, Mono.create(reply -> time.schedule(1, () -> reply.success("tea"))));
+        for (int second = 0; second < 20; second++) {
+            var request = Mono.zip(price, price).toFuture();
+            time.advance(Duration.ofSeconds(1));
+            assertThat(request.isCompletedExceptionally())
+                    .as("second %d", second)
+                    .isEqualTo(second <= 11);
+        }
     }
 }

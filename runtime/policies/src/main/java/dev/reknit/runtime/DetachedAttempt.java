@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.time.Simulation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,6 +17,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     private final Environment environment;
     private final CapturedContext carried;
     private final CapturedContext.Task body;
+    private final Thread origin = AdmissionStack.origin();
 
     /** The thread that is running this attempt; null before it starts and after it ends. */
     private @Nullable Thread thread;
@@ -27,6 +30,9 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
 
     /** Whether the environment counts this attempt as unfinished. */
     private boolean counted;
+
+    /** The attempt as a simulated clock tracks it; null in real time. */
+    private volatile @Nullable Runnable simulated;
 
     /** Creates an attempt without starting it. */
     public DetachedAttempt(CapturedContext carried, CapturedContext.Task body) {
@@ -92,6 +98,8 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         if (!claimed && !counted) {
             counted = true;
             environment.strayAttempts().incrementAndGet();
+            Simulation simulation = environment.clock().simulation().orElse(null);
+            simulated = simulation == null ? null : simulation.onWorker(this::runClaimed, this);
         }
     }
 
@@ -131,6 +139,15 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         if (!claim()) {
             return;
         }
+        Runnable tracked = simulated;
+        if (tracked == null) {
+            runClaimed();
+        } else {
+            tracked.run();
+        }
+    }
+
+    private void runClaimed() {
         synchronized (this) {
             if (stopped) {
                 neverRan();
@@ -141,10 +158,14 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         Object value = null;
         Throwable failure = null;
         try {
-            value = carried.run(body);
+            value = carried.run(() -> {
+                AdmissionStack.detach(origin);
+                return body.run();
+            });
         } catch (Throwable thrown) {
             failure = thrown;
         }
+        AdmissionStack.endDetached();
         synchronized (this) {
             // Clear the thread, because a later interrupt would hit this thread's next task.
             thread = null;

@@ -85,7 +85,8 @@ class ColdStartTest {
     private static final String RETRY = """
             CallDriver CallDriver$1 CallMemory Causes Deadline Invoker LayerChain LayerChain$Step ListenerFrame Pause
             Repeats Run Run$MarkedAttempt Run$MarkedAttempt$1
-            circuitbreaker.Breaker$LastFailure circuitbreaker.BreakerLayer
+            circuitbreaker.BreakerLayer circuitbreaker.InnerTally circuitbreaker.NestedCounting
+            circuitbreaker.NestedCounting$Ending
             client.HttpTypes event.Event$AtSite event.Event$AttemptFailed event.Event$CallRecovered event.EventCode
             event.Events event.ExtensionEvent event.Fields event.JfrListener event.Kind event.LogBudget
             event.LogFormat event.LogbackLayouts event.OccurrenceListener event.Severity event.Slf4jListener

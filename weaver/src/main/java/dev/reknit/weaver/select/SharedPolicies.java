@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Detects methods of a class that call each other and share a circuit breaker, a bulkhead or a rate limit. A breaker or
- * bulkhead from one class-level annotation is exempt, as a retry is in {@link Multiplied}: the runtime applies it once.
+ * Detects methods of a class that call each other and share a bulkhead or a rate limit. A bulkhead from
+ * one class-level annotation is exempt, as a retry is in {@link Multiplied}: the runtime applies it once.
  */
 final class SharedPolicies {
     private SharedPolicies() {}
@@ -38,8 +38,6 @@ final class SharedPolicies {
 
     private static String consequence(PolicyAnnotation policy) {
         return switch (policy) {
-            case CIRCUIT_BREAKER ->
-                "which shares its breaker: only the outcome of the outer call counts; annotate only one of them";
             case BULKHEAD ->
                 "which shares its bulkhead: the inner call uses the permit of the outer one; annotate only one of them";
             case RATE_LIMIT ->

@@ -99,12 +99,10 @@ class MultipliedTest {
     }
 
     @Test
-    void methodsThatShareState_areReportedForEachPolicy() throws IOException {
+    void methodsThatShareState_areReportedUnlessItIsABreaker() throws IOException {
         assertThat(warnings(Shared.class))
                 .map(each -> each.replaceFirst("(breaker|bulkhead): .*", "$1"))
-                .containsExactly(
-                        "count(): @CircuitBreaker: calls count(String), which shares its breaker",
-                        "count(): @Bulkhead: calls count(String), which shares its bulkhead");
+                .containsExactly("count(): @Bulkhead: calls count(String), which shares its bulkhead");
         assertThat(warnings(SharedByClass.class))
                 .singleElement()
                 .asString()

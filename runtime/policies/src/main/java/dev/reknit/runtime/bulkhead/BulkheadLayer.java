@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires and releases a permit for each attempt of one call. An attempt within an attempt that has a permit of the
- * same bulkhead uses that permit, as unfinished work of the enclosing attempt. Asynchronous attempts use it one at a
- * time; the others take a free permit, or wait for whichever permit comes first.
+ * same bulkhead uses that permit, as unfinished work of the enclosing attempt. Attempts that are asynchronous or can
+ * be abandoned borrow it one at a time; the others take a free permit, or wait for whichever permit comes first.
  */
 final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     private static final long NOTHING = Admission.QUIET;
@@ -39,6 +39,9 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
 
     /** Tells the enclosing attempt that the work of this attempt has ended; null unless this attempt is nested. */
     private @Nullable Runnable nested;
+
+    /** Whether the attempt uses the enclosing permit without having borrowed it, and so cannot lend it. */
+    private boolean inline;
 
     /** The release of the attempt's permit after an enclosing deadline; null if none is scheduled. */
     private @Nullable OverduePermit overdue;
@@ -65,7 +68,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
             }
         } else if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT) {
             this.ticket = ticket;
-            begin(AdmissionStack.take(permits.id));
+            begin(AdmissionStack.take(permits.id, 0));
             accepted(0);
         }
     }
@@ -78,7 +81,8 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     /** Makes the attempt a part of an enclosing attempt that has a permit. */
     private void join(AdmittedAttempt enclosing, boolean borrowed) {
         nested = share(enclosing, borrowed);
-        begin(new AdmittedAttempt(permits.id));
+        inline = !borrowed;
+        begin(new AdmittedAttempt(permits.id, 0, 0));
         accepted(0);
     }
 
@@ -97,9 +101,12 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     @Override
     public @Nullable CompletionStage<?> before() {
         AdmittedAttempt enclosing = policy.enclosing(permits);
-        if (enclosing != null && (!policy.queues() || enclosing.borrow())) {
-            join(enclosing, policy.queues());
-            return null;
+        if (enclosing != null) {
+            boolean borrows = policy.borrows(AdmissionStack.ofThread(), permits);
+            if (!borrows || enclosing.borrow()) {
+                join(enclosing, borrows);
+                return null;
+            }
         }
         waitsSinceNanos = now();
         int cell = permits.take();
@@ -111,16 +118,21 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
                 enclosing.offerTo(() -> !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, true)));
             }
         } else {
-            ticket = permits.ticket(cell == StripedPermits.NONE ? policy.park(permits) : cell);
+            int granted = cell == StripedPermits.NONE ? policy.park(permits, enclosing) : cell;
+            if (enclosing != null && granted == ParkedCall.BORROWED) {
+                nested = share(enclosing, true);
+            } else {
+                ticket = permits.ticket(granted);
+            }
             accepted(now() - waitsSinceNanos);
         }
-        begin(new AdmittedAttempt(permits.id));
+        begin(new AdmittedAttempt(permits.id, 0, 0));
         return queued;
     }
 
     @Override
     public @Nullable AdmittedAttempt admitted() {
-        return attempt;
+        return inline ? null : attempt;
     }
 
     @Override
@@ -201,6 +213,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
         ticket = NOTHING;
         overdue = null;
         nested = null;
+        inline = false;
         attempt = null;
         run.unfinishedWork(null);
         if (within != null) {

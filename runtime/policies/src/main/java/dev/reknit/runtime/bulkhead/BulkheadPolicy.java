@@ -18,6 +18,7 @@ import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.scope.CallScope;
+import dev.reknit.runtime.threads.AttemptThreads;
 import dev.reknit.runtime.time.Nanos;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +39,14 @@ final class BulkheadPolicy implements Policy {
     private final Admission admission;
     private final BulkheadBean bean;
     private final BulkheadMeters meters;
+    private final AttemptThreads.Share threads;
 
     BulkheadPolicy(Bulkhead bulkhead, PlanContext context) {
         Violation.refuseAny(BulkheadNumbers.of(bulkhead).violations(), "Bulkhead", "");
         this.bulkhead = bulkhead;
         method = context.method();
         environment = context.environment();
+        threads = AttemptThreads.Share.of(context);
         maxWaitNanos = Nanos.of(bulkhead.maxWait(), bulkhead.maxWaitUnit());
         nests = !method.isIntercepted();
         // MicroProfile specifies that an execution keeps its permit until it ends.
@@ -86,7 +89,7 @@ final class BulkheadPolicy implements Policy {
         public long enter(@Nullable Object self, @Nullable Object key) {
             long[] stack = AdmissionStack.ofThread();
             if (policy.isNested(stack, permits)) {
-                return policy.enterNested();
+                return policy.enterNested(stack, permits);
             }
             int cell = permits.takeQuickly();
             if (cell == StripedPermits.NONE) {
@@ -112,7 +115,7 @@ final class BulkheadPolicy implements Policy {
         if (cell == StripedPermits.NONE && queues()) {
             throw Detour.TAKEN;
         }
-        long ticket = permits.ticket(cell == StripedPermits.NONE ? park(permits) : cell);
+        long ticket = permits.ticket(cell == StripedPermits.NONE ? park(permits, null) : cell);
         AdmissionStack.push(AdmissionStack.ofThread(), permits.id);
         return ticket;
     }
@@ -122,9 +125,14 @@ final class BulkheadPolicy implements Policy {
         return AdmissionStack.contains(stack, permits.id) && nests;
     }
 
-    /** Returns the ticket of a nested first attempt. An asynchronous one must borrow the permit through its layer. */
-    long enterNested() {
-        if (queues()) {
+    /** Returns whether a nested attempt may run beside others, and so must borrow the enclosing permit. */
+    boolean borrows(long[] stack, Permits permits) {
+        return queues() || threads.isUsed() || AdmissionStack.isDetachedFrom(stack, permits.id);
+    }
+
+    /** Returns the ticket of a nested first attempt, unless its layer must borrow the permit. */
+    long enterNested(long[] stack, Permits permits) {
+        if (borrows(stack, permits)) {
             throw Detour.TAKEN;
         }
         return Admission.QUIET;
@@ -168,8 +176,10 @@ final class BulkheadPolicy implements Policy {
     /**
      * Blocks until a permit is available, for at most {@code maxWait}. Returns the cell that the permit was taken from,
      * or throws the rejection.
+     *
+     * @param lender an attempt whose permit also ends the wait, with {@link ParkedCall#BORROWED}; null for none
      */
-    int park(Permits permits) {
+    int park(Permits permits, @Nullable AdmittedAttempt lender) {
         if (maxWaitNanos == 0) {
             throw rejection("that is the limit; raise value, or let calls wait by "
                     + (method.isIntercepted() ? "@Asynchronous" : "maxWait"));
@@ -177,6 +187,9 @@ final class BulkheadPolicy implements Policy {
         ParkedCall waiter = new ParkedCall();
         if (!permits.enqueue(waiter, bulkhead.waitingTaskQueue())) {
             throw queueFull();
+        }
+        if (lender != null) {
+            lender.offerTo(() -> !lender.work().hasEnded() && waiter.borrow(permits));
         }
         int cell;
         try {

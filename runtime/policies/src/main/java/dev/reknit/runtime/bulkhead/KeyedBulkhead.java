@@ -34,7 +34,7 @@ final class KeyedBulkhead implements Admission {
             long[] stack = AdmissionStack.ofThread();
             if (policy.isNested(stack, permits)) {
                 compartment.unpin();
-                return policy.enterNested();
+                return policy.enterNested(stack, permits);
             }
             int cell = permits.take();
             if (cell != StripedPermits.NONE) {

@@ -5,6 +5,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A thread that waits for a permit. */
 final class ParkedCall implements Waiter {
+    /** Stands for the cell if the permit is that of an enclosing attempt. */
+    static final int BORROWED = Integer.MIN_VALUE;
+
     private final Thread thread = Thread.currentThread();
     private volatile int cell = StripedPermits.NONE;
 
@@ -12,6 +15,15 @@ final class ParkedCall implements Waiter {
     public void granted(int where) {
         cell = where;
         LockSupport.unpark(thread);
+    }
+
+    /** Accepts the permit of an enclosing attempt, unless the wait has ended. */
+    boolean borrow(Permits permits) {
+        boolean waits = permits.withdraw(this);
+        if (waits) {
+            granted(BORROWED);
+        }
+        return waits;
     }
 
     /**

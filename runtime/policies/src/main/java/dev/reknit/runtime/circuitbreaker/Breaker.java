@@ -7,7 +7,6 @@ import dev.reknit.runtime.circuitbreaker.CircuitState.Forced;
 import dev.reknit.runtime.circuitbreaker.CircuitState.HalfOpen;
 import dev.reknit.runtime.circuitbreaker.CircuitState.Open;
 import dev.reknit.runtime.internal.AdmissionStack;
-import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BreakerView;
 import dev.reknit.runtime.view.Viewed;
@@ -62,28 +61,10 @@ public final class Breaker implements Viewed {
     private volatile CircuitState phase;
 
     /** The last failure. The reference is soft, because a failure may refer to the object that owns this breaker. */
-    private volatile @Nullable SoftReference<LastFailure> lastFailure;
+    private volatile @Nullable SoftReference<Throwable> lastFailure;
 
-    /** A failure, and its description, which is computed when a rejection first needs it. */
-    private static final class LastFailure {
-        private final Throwable failure;
-        private @Nullable String description;
-
-        LastFailure(Throwable failure) {
-            this.failure = failure;
-        }
-
-        String description() {
-            String known = description;
-            if (known == null) {
-                String message = failure.getMessage();
-                known = failure.getClass().getName()
-                        + (message == null ? "" : ": " + Redaction.of(message.replaceAll("\\R", " ")));
-                description = known;
-            }
-            return known;
-        }
-    }
+    /** Null until a call has failed or was nested. */
+    private volatile @Nullable NestedCounting counting;
 
     /**
      * Creates a closed breaker.
@@ -132,6 +113,40 @@ public final class Breaker implements Viewed {
         return pass == CircuitState.ASK ? ask(clock) : pass;
     }
 
+    /** Returns a {@linkplain Ticket#quiet quiet} ticket if the window is clean; otherwise a negative number. */
+    long passQuietly() {
+        CircuitState at = phase;
+        return at.quiet.isClean() ? Ticket.quiet(at.pass) : CircuitState.ASK;
+    }
+
+    /** Returns the ticket of a call within an admitted call. A negative result means that {@link #enter} must decide. */
+    long passWithin(long enclosing) {
+        if (isOnTrial(enclosing)) {
+            return Ticket.nested(Ticket.number(enclosing));
+        }
+        return phase instanceof Closed closed ? closed.nested() : CircuitState.ASK;
+    }
+
+    /** Returns whether a call is a running trial, or shares one. */
+    boolean isOnTrial(long ticket) {
+        return phase instanceof HalfOpen at && at.holds(Ticket.trialOf(ticket));
+    }
+
+    /** Returns the object that decides which outcomes count. */
+    NestedCounting counting() {
+        NestedCounting known = counting;
+        return known != null ? known : createCounting();
+    }
+
+    private synchronized NestedCounting createCounting() {
+        NestedCounting known = counting;
+        if (known == null) {
+            known = new NestedCounting(this);
+            counting = known;
+        }
+        return known;
+    }
+
     /** Returns whether a successful call may skip {@link #ended}, because it would change nothing. */
     boolean isQuiet() {
         return phase.quiet.isClean();
@@ -177,7 +192,7 @@ public final class Breaker implements Viewed {
         return replace(at, next) ? ticket : CircuitState.ASK;
     }
 
-    /** Records the outcome of an admitted call. Call either this method or {@link #forget}, once for each ticket. */
+    /** Records the outcome of an admitted call. Each ticket of {@link #enter} must be ended once. */
     void ended(long ticket, boolean failed, Clock clock) {
         CircuitState at = phase;
         if (ticket == Ticket.UNWATCHED) {
@@ -194,6 +209,48 @@ public final class Breaker implements Viewed {
             String reason = closed.record(failed, slow, now);
             if (reason != null) {
                 open(closed, reason, timed ? now : clock.nanoTime());
+            }
+        }
+    }
+
+    /**
+     * Records equal outcomes of inner calls. Within a trial, a success ends the trial, but a single failure does not:
+     * otherwise one bad item of a batch would keep the breaker open.
+     *
+     * @param ticket that of an inner call or of the outer call
+     */
+    void innerEnded(long ticket, boolean failed, int calls, Clock clock) {
+        CircuitState at = phase;
+        if (at instanceof HalfOpen halfOpen && calls > 0) {
+            if (!failed || halfOpen.countInnerFailure(Ticket.trialOf(ticket))) {
+                trialEnded(Ticket.trialOf(ticket), failed, clock.nanoTime());
+            }
+        } else if (at instanceof Closed closed && (ticket == closed.nested() || closed.gave(ticket))) {
+            long now = closed.readsClock() ? clock.nanoTime() : 0;
+            String reason = null;
+            for (int i = 0; i < calls && (failed || !closed.quiet.isClean()); i++) {
+                count(failed, false);
+                reason = closed.recordFailed(failed, now);
+            }
+            if (reason != null) {
+                open(closed, reason, clock.nanoTime());
+            }
+        }
+    }
+
+    /**
+     * Ends a call, other than a trial, whose inner calls were counted in its place. It may still be slow. Its success
+     * counts only until the window has its minimum of calls, so that it cannot outweigh the failures that it hides.
+     */
+    void outerEnded(long ticket, boolean failed, Clock clock) {
+        if (phase instanceof Closed closed && closed.gave(ticket)) {
+            long now = closed.readsClock() ? clock.nanoTime() : 0;
+            boolean slow = closed.end(ticket, now);
+            count(false, slow);
+            boolean fills = !failed && PackedCounts.total(closed.failures(now)) < closed.settings.minimumCalls();
+            String reason = fills ? closed.record(false, slow, now) : closed.recordSlow(slow, now);
+            if (reason != null) {
+                open(closed, reason, clock.nanoTime());
             }
         }
     }
@@ -218,10 +275,33 @@ public final class Breaker implements Viewed {
 
     /** Keeps a failure for the rejections that may follow. Call it before {@link #ended}. */
     void remember(Throwable failure) {
-        lastFailure = new SoftReference<>(new LastFailure(failure));
+        lastFailure = new SoftReference<>(failure);
     }
 
-    /** Ends a call without an outcome: it was cancelled, or never reached the callee. */
+    @Nullable
+    Throwable lastFailure() {
+        SoftReference<Throwable> kept = lastFailure;
+        return kept == null ? null : kept.get();
+    }
+
+    /**
+     * Ends a call that its caller has cancelled or interrupted. A caller of parallel calls may cancel every trial,
+     * because its other calls are rejected. The breaker can then learn the callee's state only by closing.
+     */
+    void cancelled(long ticket, Clock clock) {
+        while (phase instanceof HalfOpen at && at.holds(ticket)) {
+            long now = clock.nanoTime();
+            CircuitState next = at.isInconclusive(now)
+                    ? Closed.empty(at.settings, numbers.incrementAndGet(), now)
+                    : at.cancelled(ticket);
+            if (change(at, next, "trials were cancelled")) {
+                return;
+            }
+        }
+        forget(ticket, clock);
+    }
+
+    /** Ends a call without an outcome, such as one that never reached the callee. */
     void forget(long ticket, Clock clock) {
         if (Ticket.kind(ticket) == Ticket.TRIAL) {
             while (phase instanceof HalfOpen at && at.holds(ticket)) {
@@ -332,11 +412,12 @@ public final class Breaker implements Viewed {
         }
         BreakerState state = at instanceof Open ? BreakerState.OPEN : BreakerState.HALF_OPEN;
         Duration left = Duration.ofNanos(at instanceof Open open ? Math.max(0, open.remaining(clock.nanoTime())) : 0);
-        SoftReference<LastFailure> kept = lastFailure;
-        LastFailure last = kept == null ? null : kept.get();
+        // The message of the last failure may contain the data of another caller.
+        Throwable last = lastFailure();
         return last == null
                 ? new CircuitBreakerOpenException(name, state, left)
-                : new CircuitBreakerOpenException(name, state, left, last.failure, last.description());
+                : new CircuitBreakerOpenException(
+                        name, state, left, last, last.getClass().getName());
     }
 
     /** Returns the name in messages: the method, with the key if it has one, or the name that was given. */

@@ -139,8 +139,8 @@ final class BreakerGroup implements BreakerSelector, Viewed {
         return all().stream().flatMap(each -> each.views(called, now).stream()).toList();
     }
 
-    /** Returns all existing breakers. */
-    List<Breaker> all() {
+    @Override
+    public List<Breaker> all() {
         breakers.cleanUp();
         List<Breaker> all = new ArrayList<>(breakers.asMap().values());
         if (isForced()) {

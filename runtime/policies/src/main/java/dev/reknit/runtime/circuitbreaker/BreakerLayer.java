@@ -3,6 +3,7 @@ package dev.reknit.runtime.circuitbreaker;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.circuitbreaker.NestedCounting.Ending;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
 import java.util.concurrent.CompletionStage;
@@ -13,35 +14,54 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
     private final BreakerPolicy policy;
     private final Run run;
     private final Breaker breaker;
+    private final Thread caller = Thread.currentThread();
 
     /** The ticket of the current attempt. */
     private long ticket;
 
-    /** The current attempt; null unless the breaker has admitted it and waits for its outcome. */
+    /** The current attempt; null unless it is running and other calls can be nested in it. */
     private @Nullable AdmittedAttempt admitted;
 
     /** The attempt to which the current attempt belongs; null if there is none. */
     private @Nullable AdmittedAttempt enclosing;
+
+    /** Whether the current attempt began without a frame, so that inner calls on other threads could not find it. */
+    private boolean quiet;
 
     BreakerLayer(BreakerPolicy policy, Run run, Breaker breaker, long ticket) {
         this.policy = policy;
         this.run = run;
         this.breaker = breaker;
         this.ticket = ticket;
-        if (ticket == Ticket.UNWATCHED) {
-            enclosing = policy.enclosing(breaker);
-        } else if (isIn()) {
-            admitted = AdmissionStack.take(breaker.id);
+        if (isIn() && policy.hasInnerCalls(ticket)) {
+            quiet = Ticket.isQuiet(ticket);
+            NestedCounting counting = breaker.counting();
+            begin(
+                    quiet
+                            ? new AdmittedAttempt(breaker.id, counting.resolve(ticket), counting.quietTally())
+                            : AdmissionStack.take(breaker.id, ticket));
         }
     }
 
     @Override
     public @Nullable CompletionStage<?> before() {
         ticket = Admission.NOT_ENTERED;
-        enclosing = policy.enclosing(breaker);
-        ticket = enclosing == null ? policy.enter(breaker) : Ticket.UNWATCHED;
-        admitted = ticket == Ticket.UNWATCHED ? null : new AdmittedAttempt(breaker.id);
+        ticket = policy.enter(breaker, AdmissionStack.ofThread());
+        if (policy.hasInnerCalls(ticket)) {
+            begin(new AdmittedAttempt(breaker.id, ticket, 0));
+        }
         return null;
+    }
+
+    private void begin(AdmittedAttempt attempt) {
+        admitted = attempt;
+        ticket = attempt.ticket();
+        if (Ticket.isNested(ticket)) {
+            AdmittedAttempt found = AdmissionStack.enclosing(breaker.id);
+            // Another thread may have ended the enclosing attempt since the admission.
+            enclosing = found != null ? found : new AdmittedAttempt(breaker.id, ticket, AdmittedAttempt.ENDED);
+            breaker.counting().began(ticket, policy.number(), enclosing);
+        }
     }
 
     @Override
@@ -51,15 +71,15 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
 
     @Override
     public long after() {
-        boolean succeeded = false;
-        try {
-            if (isIn() && enclosing != null) {
-                policy.endedWithin(enclosing, breaker, run);
-            } else if (isIn()) {
-                succeeded = policy.ended(breaker, ticket, run);
+        if (isIn()) {
+            Throwable failure = run.failure();
+            boolean passesOn = quiet && failure != null && breaker.counting().passesOn(failure, policy.number());
+            Ending ending = Ending.NEUTRAL;
+            try {
+                ending = policy.judge(breaker, ticket, run);
+            } finally {
+                leave(ending, passesOn ? InnerTally.FAILED : 0);
             }
-        } finally {
-            leave(succeeded);
         }
         return PASS;
     }
@@ -67,19 +87,20 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
     @Override
     public @Nullable Runnable abandoned() {
         if (isIn()) {
-            breaker.forget(ticket, policy.clock());
+            leave(Ending.CANCELLED, 0);
         }
-        leave(false);
         return null;
     }
 
-    private void leave(boolean succeeded) {
-        if (admitted != null) {
-            boolean unused = admitted.end(succeeded);
-        }
+    private void leave(Ending ending, long unreported) {
+        long held = ticket;
+        AdmittedAttempt outer = enclosing;
+        long tally = admitted == null ? 0 : admitted.end(InnerTally.end(ending == Ending.FAILURE));
         admitted = null;
         enclosing = null;
+        quiet = false;
         ticket = Admission.LEFT;
+        breaker.counting().ended(held, tally | unreported, ending, policy.number(), outer, caller, policy.clock());
     }
 
     private boolean isIn() {

@@ -9,6 +9,7 @@ import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.RateLimitException;
 import dev.reknit.ResultRejectedException;
 import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Guarded;
@@ -16,19 +17,24 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.circuitbreaker.NestedCounting.Ending;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.event.Event.SettingsDiffer;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.AdmissionStack;
-import dev.reknit.runtime.internal.AdmittedAttempt;
+import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.metrics.BreakerMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.time.Clock;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects calls that would most likely fail. The decisions are made by {@link Breaker}. */
 final class BreakerPolicy implements Policy {
+    private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+    private final int number = Math.max(1, NUMBERS.incrementAndGet() & Integer.MAX_VALUE);
     private final BreakerSettings settings;
     private final FailureMatcher failures;
     private final String name;
@@ -42,6 +48,9 @@ final class BreakerPolicy implements Policy {
     /** Whether a call may belong to an enclosing attempt. MicroProfile specifies that every call counts. */
     private final boolean nests;
 
+    /** Whether calls need no frame while the window is clean. The inner calls of a stage end on any thread. */
+    private final boolean passesQuietly;
+
     /**
      * Creates the policy of a method.
      *
@@ -54,10 +63,12 @@ final class BreakerPolicy implements Policy {
         name = breaker.name();
         method = context.method();
         nests = !method.isIntercepted();
+        passesQuietly = nests && !method.asynchronous();
         site = method.site();
         environment = context.environment();
         meters = new BreakerMeters(context.meters());
         breakers = BreakerSelector.of(breaker, settings, meters, context);
+        BreakerSelector.register(breakers, context);
         monitor(context);
         ofName = name.isEmpty() ? null : context.named(name, NamedSettings.class, NamedSettings::new);
     }
@@ -114,26 +125,35 @@ final class BreakerPolicy implements Policy {
 
     /** Admits a first attempt and returns its ticket, or throws the rejection. */
     long enterFirst(Breaker breaker) {
+        long ticket = breaker.passQuietly();
+        return ticket > 0 && passesQuietly ? ticket : enterWithFrame(breaker);
+    }
+
+    private long enterWithFrame(Breaker breaker) {
         long[] stack = AdmissionStack.ofThread();
-        if (AdmissionStack.contains(stack, breaker.id) && nests) {
-            return Ticket.UNWATCHED;
-        }
-        long ticket = enter(breaker);
-        if (ticket != Ticket.UNWATCHED) {
-            AdmissionStack.push(stack, breaker.id);
+        long ticket = enter(breaker, stack);
+        if (hasInnerCalls(ticket)) {
+            // A listener of a transition may have made calls that replaced the stack.
+            AdmissionStack.push(
+                    Ticket.kind(ticket) == Ticket.TRIAL ? AdmissionStack.ofThread() : stack, breaker.id, ticket);
         }
         return ticket;
     }
 
-    /** Returns the enclosing attempt that a breaker has admitted; null if there is none. */
-    @Nullable
-    AdmittedAttempt enclosing(Breaker breaker) {
-        return nests ? AdmissionStack.enclosing(breaker.id) : null;
+    /** Returns whether other calls can be nested in an admitted attempt. */
+    boolean hasInnerCalls(long ticket) {
+        return nests && ticket != Ticket.UNWATCHED;
     }
 
-    /** Admits an attempt and returns its ticket, or throws the rejection. */
-    long enter(Breaker breaker) {
-        long ticket = breaker.pass();
+    /** Returns the positive number that identifies this method among those of its breaker. */
+    int number() {
+        return number;
+    }
+
+    /** Admits an attempt on the thread of a stack and returns its ticket, or throws the rejection. */
+    long enter(Breaker breaker, long[] stack) {
+        long enclosing = nests ? AdmissionStack.enclosingTicket(stack, breaker.id) : 0;
+        long ticket = enclosing == 0 ? breaker.pass() : breaker.passWithin(enclosing);
         return ticket >= 0 ? ticket : ask(breaker);
     }
 
@@ -163,45 +183,36 @@ final class BreakerPolicy implements Policy {
         };
     }
 
-    /** Records the outcome of an attempt that has a layer, and returns whether it counts as a success. */
-    boolean ended(Breaker breaker, long ticket, Run run) {
+    /** Classifies and meters the outcome of an attempt that has a layer. */
+    Ending judge(Breaker breaker, long ticket, Run run) {
         Throwable failure = run.failure();
-        if (failure != null && Ticket.kind(ticket) == Ticket.TRIAL && isOwnRejection(breaker, failure)) {
-            breaker.ended(ticket, false, clock());
-            return false;
+        if (failure != null && breaker.isOnTrial(ticket)) {
+            if (isOwnRejection(breaker, failure)) {
+                return Ending.SUCCESS;
+            }
+            if (isInterruptedByCaller(failure) && (isNeutral(run) || isFailure(run))) {
+                return Ending.CANCELLED;
+            }
         }
         if (isNeutral(run)) {
-            breaker.forget(ticket, clock());
-            return false;
+            return Ending.NEUTRAL;
         }
         boolean failed = isFailure(run);
         meters.ended(!failed);
         if (failed) {
             remember(breaker, run);
         }
-        breaker.ended(ticket, failed, clock());
-        return !failed;
+        return failed ? Ending.FAILURE : Ending.SUCCESS;
     }
 
     /**
-     * Records the outcome of an attempt that belongs to an enclosing attempt. The breaker counts only an outcome that
-     * comes after the success of the enclosing attempt, which therefore has not waited for it.
+     * Returns whether an interrupt has ended an attempt before its deadline. This matters only for trials. A closed
+     * breaker counts the failure, since the interrupt may come from a time limit of the application.
      */
-    void endedWithin(AdmittedAttempt enclosing, Breaker breaker, Run run) {
-        if (isNeutral(run)) {
-            return;
-        }
-        boolean failed = isFailure(run);
-        meters.ended(!failed);
-        if (enclosing.hasSucceeded() && breaker.state() == BreakerState.CLOSED) {
-            long ticket = breaker.enter(clock());
-            if (ticket != Breaker.REJECTED) {
-                if (failed) {
-                    remember(breaker, run);
-                }
-                breaker.ended(ticket, failed, clock());
-            }
-        }
+    private boolean isInterruptedByCaller(Throwable failure) {
+        return nests
+                && (Interrupts.isReportedBy(failure) || Thread.currentThread().isInterrupted())
+                && Deadline.remainingNanos(environment) > 0;
     }
 
     private boolean isFailure(Run run) {
@@ -266,8 +277,18 @@ final class BreakerPolicy implements Policy {
 
     /** Records a success on the fast path. */
     void succeeded(Breaker breaker, long ticket) {
-        boolean unused = AdmissionStack.pop(breaker.id);
-        if (!breaker.isQuiet()) {
+        if (!Ticket.isQuiet(ticket)) {
+            succeededWithFrame(breaker, ticket);
+        } else if (!breaker.isQuiet()) {
+            breaker.counting().quietSucceeded(ticket, number, clock());
+        }
+    }
+
+    private void succeededWithFrame(Breaker breaker, long ticket) {
+        long tally = nests ? AdmissionStack.popTally(breaker.id, ticket) : 0;
+        if (tally != 0 || Ticket.isNested(ticket)) {
+            breaker.counting().succeeded(ticket, tally, number, clock());
+        } else if (!breaker.isQuiet()) {
             breaker.ended(ticket, false, clock());
         }
     }

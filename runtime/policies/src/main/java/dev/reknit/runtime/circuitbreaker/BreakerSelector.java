@@ -7,6 +7,7 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.BreakerMeters;
 import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.time.Clock;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 sealed interface BreakerSelector permits BreakerSelector.One, BreakerGroup {
     /** Returns the breaker for a receiver and a key. */
     Breaker of(@Nullable Object self, @Nullable Object key);
+
+    /** Returns all existing breakers. */
+    List<Breaker> all();
 
     /** Applies new settings to all breakers. */
     void adopt(BreakerSettings settings, Clock clock);
@@ -23,6 +27,11 @@ sealed interface BreakerSelector permits BreakerSelector.One, BreakerGroup {
         @Override
         public Breaker of(@Nullable Object self, @Nullable Object key) {
             return breaker;
+        }
+
+        @Override
+        public List<Breaker> all() {
+            return List.of(breaker);
         }
 
         @Override
@@ -50,5 +59,21 @@ sealed interface BreakerSelector permits BreakerSelector.One, BreakerGroup {
                         () -> breaker.scope() == BreakerScope.INSTANCE
                                 ? BreakerGroup.byInstance(called, settings, announcer, clock)
                                 : BreakerGroup.byKey(called, settings, announcer, clock));
+    }
+
+    /** Records the selector of a method's latest plan. The state is an array, so that a first call loads no class for it. */
+    static void register(BreakerSelector selector, PlanContext context) {
+        BreakerSelector[] latest =
+                context.stateOrElse(BreakerScope.METHOD, "", BreakerSelector[].class, new BreakerSelector[] {selector});
+        synchronized (latest) {
+            latest[0] = selector;
+        }
+    }
+
+    /** Returns the selector in a state that {@link #register} has created. */
+    static BreakerSelector registered(BreakerSelector[] latest) {
+        synchronized (latest) {
+            return latest[0];
+        }
     }
 }

@@ -33,15 +33,26 @@ public final class CircuitBreakers {
     }
 
     /**
-     * Returns the breakers of a method: several if its scope is an object or a key.
+     * Returns the breakers that a method uses, including one that it shares by a name or with its class. There are
+     * several if its scope is an object or a key.
      *
      * @param type the class of the objects that it is called on; the method's own if it is static
      * @param method its name, or name and parameters as the log shows them, such as {@code fetch(String)}; {@code *}
      *     for the breaker of the class
      */
     public List<Control> of(Class<?> type, String method) {
-        return find(entry -> entry.bean().filter(type::equals).isPresent()
-                && (entry.name().equals(method) || entry.name().startsWith(method + "(")));
+        Predicate<States.Entry<?>> wanted =
+                entry -> entry.bean().filter(type::equals).isPresent()
+                        && (entry.name().equals(method) || entry.name().startsWith(method + "("));
+        if (method.equals("*")) {
+            return find(wanted);
+        }
+        return environment.states().all(BreakerSelector[].class).stream()
+                .filter(wanted)
+                .flatMap(entry -> BreakerSelector.registered(entry.state()).all().stream())
+                .distinct()
+                .map(each -> new Control(each, environment.clock()))
+                .toList();
     }
 
     /** Returns the breakers with a {@link CircuitBreaker#name()}. */

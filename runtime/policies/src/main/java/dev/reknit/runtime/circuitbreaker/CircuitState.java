@@ -2,12 +2,13 @@ package dev.reknit.runtime.circuitbreaker;
 
 import dev.reknit.BreakerState;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a breaker, with its windows and settings. A transition replaces it by one compare-and-set, so late calls
- * of an earlier state write to discarded windows. Immutable except for the windows.
+ * of an earlier state write to discarded windows. Immutable except for the windows and counts.
  */
 abstract sealed class CircuitState {
     /** Used instead of a ticket if admission depends on the time or on other calls. */
@@ -123,6 +124,11 @@ abstract sealed class CircuitState {
                     : Ticket.kind(ticket) == Ticket.TIMED && Ticket.isOf(ticket, generation);
         }
 
+        /** Returns the ticket of inner calls, which are not timed. */
+        long nested() {
+            return Ticket.nested(generation);
+        }
+
         /** Admits a call, starts timing it if necessary, and returns its ticket. */
         long begin(long now) {
             if (timing == null) {
@@ -147,12 +153,24 @@ abstract sealed class CircuitState {
         /** Records an outcome, and returns the reason to open, or null. */
         @Nullable
         String record(boolean failed, boolean slow, long now) {
-            String reason = settings.failedTooOften(failures.record(failed, now));
-            if (timing == null) {
-                return reason;
+            String failing = recordFailed(failed, now);
+            String slowing = recordSlow(slow, now);
+            return failing == null ? slowing : failing;
+        }
+
+        /** Like {@link #record}, for the window of failures alone. */
+        @Nullable
+        String recordFailed(boolean failed, long now) {
+            return settings.failedTooOften(failures.record(failed, now));
+        }
+
+        /** Like {@link #record}, for the window of slow calls alone. */
+        @Nullable
+        String recordSlow(boolean slow, long now) {
+            if (timing != null) {
+                timing.slow.record(slow, now);
             }
-            timing.slow.record(slow, now);
-            return reason == null ? slowTooOften(now) : reason;
+            return slowTooOften(now);
         }
 
         /** Returns the reason to open because of slow calls, including running ones, or null. */
@@ -202,23 +220,34 @@ abstract sealed class CircuitState {
         private final int successes;
         private final List<Trial> trials;
 
+        /** The trials that their callers have cancelled or interrupted. */
+        private final int cancelled;
+
         /** A call that is on trial. */
-        private record Trial(long ticket, long began) {}
+        private record Trial(long ticket, long began, AtomicInteger innerFailures) {}
 
         HalfOpen(BreakerSettings settings, long since, int failedTrials) {
-            this(settings, since, failedTrials, 0, List.of());
+            this(settings, since, failedTrials, 0, 0, List.of());
         }
 
-        private HalfOpen(BreakerSettings settings, long since, int failedTrials, int successes, List<Trial> trials) {
+        private HalfOpen(
+                BreakerSettings settings,
+                long since,
+                int failedTrials,
+                int cancelled,
+                int successes,
+                List<Trial> trials) {
             super(ASK, NOT_QUIET, BreakerState.HALF_OPEN, settings, since);
             this.failedTrials = failedTrials;
+            this.cancelled = cancelled;
             this.successes = successes;
             this.trials = trials;
         }
 
         @Override
         CircuitState with(BreakerSettings other, long generation, long now) {
-            return new HalfOpen(other, since, failedTrials, Math.min(successes, other.successThreshold() - 1), trials);
+            return new HalfOpen(
+                    other, since, failedTrials, cancelled, Math.min(successes, other.successThreshold() - 1), trials);
         }
 
         Open reopened(long now) {
@@ -247,11 +276,12 @@ abstract sealed class CircuitState {
             if (successes + live.size() >= settings.successThreshold()) {
                 return null;
             }
-            Trial added = new Trial(ticket, now);
+            Trial added = new Trial(ticket, now, new AtomicInteger());
             return new HalfOpen(
                     settings,
                     since,
                     failedTrials,
+                    cancelled,
                     successes,
                     Stream.concat(live.stream(), Stream.of(added)).toList());
         }
@@ -262,18 +292,38 @@ abstract sealed class CircuitState {
         }
 
         HalfOpen succeeded(long ticket) {
-            return without(ticket, successes + 1);
+            return without(ticket, cancelled, successes + 1);
         }
 
         HalfOpen forgotten(long ticket) {
-            return without(ticket, successes);
+            return without(ticket, cancelled, successes);
         }
 
-        private HalfOpen without(long ticket, int nowSucceeded) {
+        HalfOpen cancelled(long ticket) {
+            return without(ticket, cancelled + 1, successes);
+        }
+
+        /** Returns whether trials have stayed without an outcome for longer than the delay, or for a whole window. */
+        boolean isInconclusive(long now) {
+            return now - since > settings.delayNanos() || cancelled >= settings.minimumCalls();
+        }
+
+        /** Counts a failed inner call of a trial, and returns whether the trial has had a whole window of them. */
+        boolean countInnerFailure(long ticket) {
+            for (Trial each : trials) {
+                if (each.ticket == ticket) {
+                    return each.innerFailures.incrementAndGet() >= settings.minimumCalls();
+                }
+            }
+            return false;
+        }
+
+        private HalfOpen without(long ticket, int nowCancelled, int nowSucceeded) {
             return new HalfOpen(
                     settings,
                     since,
                     failedTrials,
+                    nowCancelled,
                     nowSucceeded,
                     trials.stream().filter(each -> each.ticket != ticket).toList());
         }

@@ -7,7 +7,7 @@ import dev.reknit.runtime.Admission;
  * {@link #UNWATCHED} are positive.
  */
 final class Ticket {
-    /** The ticket of a call whose success is not recorded: the breaker is forced, or the call is nested. */
+    /** The ticket of a call whose success is not recorded: the breaker is forced. */
     static final long UNWATCHED = Admission.QUIET;
 
     /** Issued by a closed breaker; the number is the generation of its state. */
@@ -21,6 +21,9 @@ final class Ticket {
 
     /** Issued for a trial call; the number identifies the trial. */
     static final int TRIAL = 3;
+
+    /** The lowest three bits of a {@link #nested} ticket. They are 0 in a {@link #quiet} one. */
+    private static final int NESTED = 4;
 
     private static final int STEP_BITS = 42;
     private static final long STEP_MASK = (1L << STEP_BITS) - 1;
@@ -39,6 +42,35 @@ final class Ticket {
 
     static long trial(long number) {
         return number << 2 | TRIAL;
+    }
+
+    /** Returns the ticket of a call that was admitted while the window was clean, instead of its counted ticket. */
+    static long quiet(long counted) {
+        return counted >>> 2 << 3;
+    }
+
+    /** Returns whether a ticket other than {@link #UNWATCHED} is {@link #quiet}. */
+    static boolean isQuiet(long ticket) {
+        return (ticket & 7) == 0;
+    }
+
+    /** Returns the ticket of an inner call, given the generation of the closed state or the number of the trial. */
+    static long nested(long number) {
+        return number << 3 | NESTED;
+    }
+
+    static boolean isNested(long ticket) {
+        return (ticket & 7) == NESTED;
+    }
+
+    /** Returns the generation or the number of the trial. Not for {@link #TIMED} tickets. */
+    static long number(long ticket) {
+        return ticket >>> (kind(ticket) == 0 ? 3 : 2);
+    }
+
+    /** Returns the ticket of the trial that a call is or shares. If there is no such trial, no state holds the result. */
+    static long trialOf(long ticket) {
+        return isNested(ticket) ? trial(number(ticket)) : ticket;
     }
 
     static long timed(long generation, long step) {

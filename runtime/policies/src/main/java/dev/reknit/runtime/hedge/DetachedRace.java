@@ -6,6 +6,7 @@ import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.internal.UnfinishedWork;
+import dev.reknit.runtime.threads.AttemptThreads;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ final class DetachedRace implements StageRace.Attempts {
             throw noThread;
         }
         try {
-            Object value = race.get();
+            Object value = AttemptThreads.await(race, run.environment());
             if (run.classification().verdict(run.self(), value, null).isAnswer()) {
                 policy.took(run.environment().clock().nanoTime() - startNanos);
             }

@@ -9,6 +9,7 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Suppressed;
 import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.internal.UnfinishedWork;
+import dev.reknit.runtime.threads.AttemptThreads;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +142,7 @@ final class Race {
         Object second = null;
         Throwable secondFailure = null;
         try {
-            second = rival.get();
+            second = AttemptThreads.await(rival, run.environment());
         } catch (ExecutionException failed) {
             secondFailure = failed.getCause() == null ? failed : failed.getCause();
         } catch (InterruptedException stop) {

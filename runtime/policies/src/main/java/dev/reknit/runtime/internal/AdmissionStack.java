@@ -1,17 +1,21 @@
 package dev.reknit.runtime.internal;
 
 import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The circuit breakers and bulkheads that have admitted the attempts that a thread is in. A call that finds its own
- * breaker or bulkhead here belongs to the admitted attempt, and needs no admission.
+ * breaker or bulkhead here is nested in the admitted attempt.
  *
- * <p>A frame is the id of a breaker or bulkhead, so a first attempt writes two words of its thread's array and
- * allocates nothing. A frame gets an {@link AdmittedAttempt} only when it must be visible to other threads or after the
+ * <p>A frame has the id of a breaker or bulkhead, and for a breaker also the attempt's ticket and the tally of its inner
+ * calls. A first attempt therefore allocates nothing.
+ * A frame gets an {@link AdmittedAttempt} only when it must be visible to other threads or after the
  * method has returned. Both thread locals hold arrays of the JDK's types, so that idle threads do not retain the class
  * loader of the runtime.
  *
@@ -24,6 +28,21 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** The index of the word that holds the highest index whose frame is {@linkplain #bind hidden}. */
     private static final int FLOOR = 1;
+
+    /** The index among the {@link #ATTEMPTS}, which no frame has, of a worker's {@link #origin}. */
+    private static final int ORIGIN = 0;
+
+    /** The words of a frame. Its index is that of the last word, which holds the id. */
+    private static final int WORDS = 3;
+
+    /** The offset of a breaker's ticket from the index of its frame. */
+    private static final int TICKET = -1;
+
+    /** The offset of the tally, which moves to the {@link AdmittedAttempt} once the frame has one. */
+    private static final int TALLY = -2;
+
+    /** The bit of a shared frame that a worker thread has from its caller. */
+    private static final long DETACHED = 4;
 
     /** The bit of a frame that has an {@link AdmittedAttempt}. */
     private static final long SHARED = 1;
@@ -56,7 +75,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** Returns the id for a new breaker or bulkhead. */
     public static long newId(boolean ofBulkhead) {
-        return IDS.incrementAndGet() << 2 | (ofBulkhead ? BULKHEAD : 0);
+        return IDS.incrementAndGet() << 3 | (ofBulkhead ? BULKHEAD : 0);
     }
 
     /** Returns the stack of this thread, for {@link #contains} and {@link #push}. */
@@ -94,8 +113,8 @@ public final class AdmissionStack extends WeakReference<Thread> {
     }
 
     private static int indexOf(long[] stack, long id) {
-        for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at--) {
-            if (stack[at] == id || (stack[at] == (id | SHARED) && isOpen(stack, at))) {
+        for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
+            if (stack[at] == id || ((stack[at] & ~DETACHED) == (id | SHARED) && isOpen(stack, at))) {
                 return at;
             }
         }
@@ -113,16 +132,54 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return at == 0 ? null : share(stack, at);
     }
 
-    /** Enters a first attempt. Either {@link #pop} or {@link #take} must follow on this thread. */
+    /** Returns whether this thread is a worker, and the enclosing attempt is one that its caller is in. */
+    public static boolean isDetachedFrom(long[] stack, long id) {
+        int at = indexOf(stack, id);
+        return at > 0 && (stack[at] & DETACHED) != 0;
+    }
+
+    /** Returns the ticket of the enclosing attempt that a breaker has admitted; 0 if there is none. */
+    public static long enclosingTicket(long[] stack, long id) {
+        int at = indexOf(stack, id);
+        return at == 0 ? 0 : stack[at + TICKET];
+    }
+
+    /**
+     * Updates the tally of the enclosing attempt that a breaker has admitted.
+     *
+     * @return the previous tally; {@link AdmittedAttempt#ENDED} if there is no such attempt
+     */
+    public static long accumulate(long id, long value, LongBinaryOperator function) {
+        long[] stack = ofThread();
+        int at = indexOf(stack, id);
+        if (at == 0) {
+            return AdmittedAttempt.ENDED;
+        }
+        if ((stack[at] & SHARED) != 0) {
+            return share(stack, at).tally().getAndAccumulate(value, function);
+        }
+        long before = stack[at + TALLY];
+        stack[at + TALLY] = function.applyAsLong(before, value);
+        return before;
+    }
+
+    /** Enters a bulkhead's first attempt. Either {@link #pop} or {@link #take} must follow on this thread. */
     public static void push(long[] stack, long id) {
-        int top = (int) stack[TOP] + 1;
+        push(stack, id, 0);
+    }
+
+    /** Enters a breaker's first attempt. Either {@link #popTally} or {@link #take} must follow on this thread. */
+    public static void push(long[] stack, long id, long ticket) {
+        int top = (int) stack[TOP] + WORDS;
         long[] roomy = top < stack.length ? stack : replace(Arrays.copyOf(stack, 2 * top));
         roomy[top] = id;
+        roomy[top + TICKET] = ticket;
+        roomy[top + TALLY] = 0;
         roomy[TOP] = top;
     }
 
     /**
-     * Leaves a first attempt that has succeeded.
+     * Leaves a bulkhead's first attempt that has succeeded.
      *
      * @return false if the attempt has unfinished work; the stack is then unchanged
      */
@@ -130,7 +187,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
         long[] stack = ofThread();
         int top = (int) stack[TOP];
         if (top > FLOOR && stack[top] == id) {
-            stack[TOP] = top - 1;
+            stack[TOP] = top - WORDS;
             return true;
         }
         return popShared(stack, id);
@@ -138,62 +195,91 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** Also removes the frames that a stack overflow has left above the attempt's own. */
     private static boolean popShared(long[] stack, long id) {
-        int at = ownIndex(stack, id);
+        int at = ownIndex(stack, id, 0);
         if (at == 0) {
             return true;
         }
-        boolean ended = (stack[at] & SHARED) == 0 || share(stack, at).end(true);
+        boolean ended = (stack[at] & SHARED) == 0 || share(stack, at).work().endIfIdle();
         if (ended) {
-            truncate(stack, at - 1);
+            truncate(stack, at - WORDS);
         }
         return ended;
     }
 
-    /** Leaves a first attempt whose call continues outside the fast path, and returns that attempt. */
-    public static AdmittedAttempt take(long id) {
+    /** Leaves a breaker's first attempt that has succeeded, and returns its tally. */
+    public static long popTally(long id, long ticket) {
         long[] stack = ofThread();
-        int at = ownIndex(stack, id);
+        int at = ownIndex(stack, id, ticket);
         if (at == 0) {
-            return new AdmittedAttempt(id);
+            return 0;
         }
-        AdmittedAttempt taken = share(stack, at);
-        // Layers are created from the outermost inward, so the call may have another frame above this one.
-        int top = (int) stack[TOP];
-        @Nullable Object[] attempts = attempts(stack);
-        System.arraycopy(stack, at + 1, stack, at, top - at);
-        System.arraycopy(attempts, at + 1, attempts, at, top - at);
-        attempts[top] = null;
-        stack[TOP] = top - 1;
-        return taken;
+        long tally =
+                (stack[at] & SHARED) == 0 ? stack[at + TALLY] : share(stack, at).end(AdmittedAttempt.ENDED);
+        truncate(stack, at - WORDS);
+        return tally;
     }
 
     /**
-     * Returns the index of the frame of the first attempt that is ending; 0 for none. The breaker of a key may have
-     * been replaced during the attempt, and the attempt's frame is then the highest one of a breaker.
+     * Leaves a first attempt whose call continues outside the fast path, and returns that attempt.
+     *
+     * @param ticket 0 for a bulkhead
      */
-    private static int ownIndex(long[] stack, long id) {
-        for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at--) {
-            if ((stack[at] & ~SHARED) == id || ((stack[at] | id) & BULKHEAD) == 0) {
+    public static AdmittedAttempt take(long id, long ticket) {
+        long[] stack = ofThread();
+        int own = ownIndex(stack, id, ticket);
+        if (own == 0) {
+            return new AdmittedAttempt(id, ticket, 0);
+        }
+        AdmittedAttempt taken = share(stack, own);
+        // Layers are created from the outermost inward, so the frame of the call's bulkhead may be above this one.
+        // Only a stack overflow leaves frames of breakers there.
+        for (int at = (int) stack[TOP]; at >= own; at -= WORDS) {
+            if (at == own || (stack[at] & BULKHEAD) == 0) {
+                remove(stack, at);
+            }
+        }
+        return taken;
+    }
+
+    private static void remove(long[] stack, int at) {
+        int top = (int) stack[TOP];
+        @Nullable Object[] attempts = attempts(stack);
+        System.arraycopy(stack, at + 1, stack, at + 1 - WORDS, top - at);
+        System.arraycopy(attempts, at + 1, attempts, at + 1 - WORDS, top - at);
+        attempts[top] = null;
+        stack[TOP] = top - WORDS;
+    }
+
+    /**
+     * Returns the index of the frame of the first attempt that is ending; 0 for none. A breaker's frame is found by its
+     * ticket, because the breaker of a key may have been replaced during the attempt.
+     */
+    private static int ownIndex(long[] stack, long id, long ticket) {
+        for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
+            if (ticket == 0 ? (stack[at] & ~SHARED) == id : stack[at + TICKET] == ticket) {
                 return at;
             }
         }
         return 0;
     }
 
-    /** Returns the attempts that this thread is in, for use by other threads. */
+    /**
+     * Returns the attempts that this thread is in, outermost first, for use by other threads. Of a breaker, it returns
+     * only the innermost, so that the result does not grow with the depth of a recursion.
+     */
     public static AdmittedAttempt[] capture() {
         long[] stack = IDS.get() == 0 ? null : existing();
-        AdmittedAttempt[] open = AdmittedAttempt.NONE;
-        if (stack == null) {
-            return open;
+        if (stack == null || stack[TOP] == stack[FLOOR]) {
+            return AdmittedAttempt.NONE;
         }
-        for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at--) {
-            if (isOpen(stack, at)) {
-                open = Arrays.copyOf(open, open.length + 1);
-                open[open.length - 1] = share(stack, at);
+        Deque<AdmittedAttempt> open = new ArrayDeque<>(2);
+        for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
+            long id = stack[at] & ~(SHARED | DETACHED);
+            if ((id & BULKHEAD) == 0 ? indexOf(stack, id) == at : isOpen(stack, at)) {
+                open.push(share(stack, at));
             }
         }
-        return open;
+        return open.toArray(AdmittedAttempt.NONE);
     }
 
     /**
@@ -210,11 +296,39 @@ public final class AdmissionStack extends WeakReference<Thread> {
         long before = stack[TOP] << 32 | stack[FLOOR];
         stack[FLOOR] = hides ? stack[TOP] : stack[FLOOR];
         for (AdmittedAttempt each : entered) {
-            push(stack, each.id() | SHARED);
+            push(stack, each.id() | SHARED, each.ticket());
             stack = ofThread();
             attempts(stack)[(int) stack[TOP]] = each;
         }
         return before;
+    }
+
+    /**
+     * Makes this thread a worker, and marks the attempts that it has just {@linkplain #bind bound} as those of its
+     * caller. {@link #endDetached} must follow.
+     */
+    public static void detach(Thread origin) {
+        long[] stack = existing();
+        if (stack != null) {
+            attempts(stack)[ORIGIN] = origin;
+            for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
+                stack[at] |= DETACHED;
+            }
+        }
+    }
+
+    /** Ends this thread's work for its {@link #origin}. */
+    public static void endDetached() {
+        @Nullable Object[] attempts = ATTEMPTS.get();
+        if (attempts != null) {
+            attempts[ORIGIN] = null;
+        }
+    }
+
+    /** Returns the thread for which this thread works, also through other workers; otherwise this thread. */
+    public static Thread origin() {
+        @Nullable Object[] attempts = ATTEMPTS.get();
+        return attempts != null && attempts[ORIGIN] instanceof Thread origin ? origin : Thread.currentThread();
     }
 
     /** Undoes {@link #bind}, on the same thread. */
@@ -227,11 +341,11 @@ public final class AdmissionStack extends WeakReference<Thread> {
     }
 
     private static void truncate(long[] stack, int top) {
-        for (int at = (int) stack[TOP]; at > top; at--) {
+        for (int at = (int) stack[TOP]; at > top; at -= WORDS) {
             if ((stack[at] & SHARED) != 0) {
                 attempts(stack)[at] = null;
             }
-            stack[TOP] = at - 1;
+            stack[TOP] = at - WORDS;
         }
     }
 
@@ -239,7 +353,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     private static AdmittedAttempt share(long[] stack, int at) {
         @Nullable Object[] attempts = attempts(stack);
         if ((stack[at] & SHARED) == 0) {
-            attempts[at] = new AdmittedAttempt(stack[at]);
+            attempts[at] = new AdmittedAttempt(stack[at], stack[at + TICKET], stack[at + TALLY]);
             stack[at] |= SHARED;
         }
         return (AdmittedAttempt) Objects.requireNonNull(attempts[at]);

@@ -3,6 +3,7 @@ package dev.reknit.runtime.internal;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +15,15 @@ public final class AdmittedAttempt {
     /** No attempts. */
     public static final AdmittedAttempt[] NONE = {};
 
-    private final long id;
-    private final UnfinishedWork work = new UnfinishedWork();
-    private volatile boolean succeeded;
+    /** The bit of a {@link #tally()} that shows that the attempt has ended. */
+    public static final long ENDED = 1L << 31;
 
-    /** Whether an asynchronous call within this attempt uses its permit. */
+    private final long id;
+    private final long ticket;
+    private final AtomicLong tally;
+    private final UnfinishedWork work = new UnfinishedWork();
+
+    /** Whether a call within this attempt has borrowed its permit. */
     @GuardedBy("this")
     private boolean lent;
 
@@ -37,9 +42,22 @@ public final class AdmittedAttempt {
      * Creates an attempt.
      *
      * @param id the {@linkplain AdmissionStack#newId id} of the breaker or bulkhead
+     * @param ticket the breaker's ticket; 0 for a bulkhead
      */
-    public AdmittedAttempt(long id) {
+    public AdmittedAttempt(long id, long ticket, long tally) {
         this.id = id;
+        this.ticket = ticket;
+        this.tally = new AtomicLong(tally);
+    }
+
+    /** Returns the breaker's ticket. */
+    public long ticket() {
+        return ticket;
+    }
+
+    /** Returns the outcomes of the inner calls, as the breaker encodes them. */
+    public AtomicLong tally() {
+        return tally;
     }
 
     long id() {
@@ -84,14 +102,9 @@ public final class AdmittedAttempt {
         } while (next != null && !next.getAsBoolean());
     }
 
-    /** Ends the attempt, unless it has unfinished work. Returns whether it has ended. */
-    public boolean end(boolean success) {
-        succeeded = success;
-        return work.endIfIdle();
-    }
-
-    /** Returns whether the attempt has ended with a success. */
-    public boolean hasSucceeded() {
-        return work.hasEnded() && succeeded;
+    /** Ends a breaker's attempt. Adds flags, among them {@link #ENDED}, to the tally, and returns its previous value. */
+    public long end(long flags) {
+        work.end();
+        return tally.getAndAdd(flags);
     }
 }

@@ -91,7 +91,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     Object await() throws Throwable {
         begun();
         try {
-            return get();
+            return AttemptThreads.await(this, environment);
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause();
             throw cause == null ? failed : cause;

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.threads;
 
+import dev.reknit.BreakerScope;
 import dev.reknit.BulkheadException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.DetachedAttempt;
@@ -8,10 +9,13 @@ import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.time.Simulation;
 import dev.reknit.runtime.time.WorkerPool;
 import java.lang.reflect.Constructor;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,9 +38,20 @@ public final class AttemptThreads {
     public static final class Share {
         private final int limit = WorkerPool.most();
         private final AtomicInteger abandoned = new AtomicInteger();
+        private volatile boolean used;
 
         /** Creates an unused share. */
         public Share() {}
+
+        /** Returns the share of a method. */
+        public static Share of(PlanContext context) {
+            return context.stateOrElse(BreakerScope.METHOD, "", Share.class, new Share());
+        }
+
+        /** Returns whether the method has had a policy that runs its attempts on other threads. */
+        public boolean isUsed() {
+            return used;
+        }
     }
 
     private AttemptThreads(Environment environment, Site site, Share share, Class<? extends Executor> executorType) {
@@ -52,8 +67,9 @@ public final class AttemptThreads {
      * @param executorType {@code Executor.class} for Reknit's own threads
      */
     public static AttemptThreads of(PlanContext context, Class<? extends Executor> executorType) {
-        return new AttemptThreads(
-                context.environment(), context.method().site(), context.state(Share.class, Share::new), executorType);
+        Share share = Share.of(context);
+        share.used = true;
+        return new AttemptThreads(context.environment(), context.method().site(), share, executorType);
     }
 
     /**
@@ -100,6 +116,16 @@ public final class AttemptThreads {
             throw rejection("no thread is available for the attempt (" + full.getMessage()
                     + "); provide more threads, or limit the calls by @Bulkhead");
         }
+    }
+
+    /** Waits for an outcome of attempts on other threads, which may move a simulated clock meanwhile. */
+    public static @Nullable Object await(CompletableFuture<?> outcome, Environment environment)
+            throws ExecutionException, InterruptedException {
+        Simulation simulation = environment.clock().simulation().orElse(null);
+        if (simulation != null) {
+            simulation.awaitWorkers(outcome);
+        }
+        return outcome.get();
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.time;
 
+import dev.reknit.runtime.internal.Internal;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,20 @@ public interface Simulation {
      * @return whether the condition has ended the wait
      */
     boolean await(long nanos, BooleanSupplier condition) throws InterruptedException;
+
+    /**
+     * Returns a task for a worker thread, whose sleeps move the time only while the current thread waits.
+     *
+     * @param outcome completes even if the task never runs
+     */
+    @Internal
+    default Runnable onWorker(Runnable task, CompletableFuture<?> outcome) {
+        return task;
+    }
+
+    /** Lets workers move the time until an outcome is complete or this thread is interrupted. May return earlier. */
+    @Internal
+    default void awaitWorkers(CompletableFuture<?> outcome) {}
 
     /** Has work that becomes due. */
     @FunctionalInterface

@@ -44,7 +44,7 @@ final class AbandonLayer implements Layer {
                 throw noThread;
             }
             try {
-                return going.get();
+                return AttemptThreads.await(going, run.environment());
             } catch (ExecutionException failed) {
                 throw failed.getCause();
             } catch (InterruptedException stop) {

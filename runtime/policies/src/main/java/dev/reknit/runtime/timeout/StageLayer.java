@@ -64,6 +64,9 @@ final class StageLayer implements Layer {
             stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));
         }
+        if (there && deadline.leftNanos() == 0) {
+            policy.returnedLate();
+        }
         return there
                 ? stage
                 : new Timed(stage, () -> timeUp(stage), run.method().isIntercepted());

@@ -13,6 +13,7 @@ import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.event.Event.PolicyWithoutEffect;
 import dev.reknit.runtime.event.Event.TimedOut;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.Counter;
@@ -24,6 +25,7 @@ import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +40,10 @@ final class TimeoutPolicy implements Policy {
     private final Watch watch;
     private final @Nullable AttemptThreads threads;
     private final TimeoutMeters meters;
+    private final PlanContext context;
 
     TimeoutPolicy(Timeout timeout, PlanContext context) {
+        this.context = context;
         TimeoutNumbers numbers = TimeoutNumbers.of(timeout);
         Violation.refuseAny(numbers.violations(), "Timeout", "");
         nanos = numbers.nanos();
@@ -84,9 +88,9 @@ final class TimeoutPolicy implements Policy {
             return null;
         }
         if (asynchronous) {
-            return new Watched(watch, nanos, false);
+            return new Staged(this, watch, nanos);
         }
-        return mode == TimeoutMode.INTERRUPT ? new Watched(watch, nanos, true) : Admission.DETOUR;
+        return mode == TimeoutMode.INTERRUPT ? new Watched(watch, nanos) : Admission.DETOUR;
     }
 
     @Override
@@ -144,11 +148,47 @@ final class TimeoutPolicy implements Policy {
         return run.method().translate(timeout);
     }
 
-    /** The admission of a first attempt on the caller's thread. */
-    private record Watched(Watch watch, long nanos, boolean interrupts) implements Admission {
+    /** Reports, once for each method, that it has blocked beyond the timeout and then returned a completed stage. */
+    void returnedLate() {
+        if (!context.method().isIntercepted()
+                && !context.state(LateReturn.class, () -> new LateReturn(new AtomicBoolean()))
+                        .reported
+                        .getAndSet(true)) {
+            context.environment()
+                    .publish(new PolicyWithoutEffect(
+                            context.method().site(),
+                            name(),
+                            "the method blocked for " + Nanos.text(nanos)
+                                    + " or longer and returned a completed future, which cannot time out;"
+                                    + " return the value itself, or do the work on an executor"));
+        }
+    }
+
+    private record LateReturn(AtomicBoolean reported) {}
+
+    /** The admission of a first attempt that returns a stage. The attempt leaves it only with a completed stage. */
+    private record Staged(TimeoutPolicy policy, Watch watch, long nanos) implements Admission {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
-            return watch.enter(nanos, interrupts);
+            return watch.enter(nanos, false);
+        }
+
+        @Override
+        public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
+            boolean late = watch.leftNanos(ticket) == 0;
+            boolean left = watch.leave(ticket);
+            if (late) {
+                policy.returnedLate();
+            }
+            return left;
+        }
+    }
+
+    /** The admission of a first attempt on the caller's thread. */
+    private record Watched(Watch watch, long nanos) implements Admission {
+        @Override
+        public long enter(@Nullable Object self, @Nullable Object key) {
+            return watch.enter(nanos, true);
         }
 
         @Override

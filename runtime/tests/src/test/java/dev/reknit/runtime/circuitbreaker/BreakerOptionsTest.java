@@ -176,7 +176,7 @@ class BreakerOptionsTest {
             for (int i = 0; i < 20; i++) {
                 assertThat(succeed(series, guarded))
                         .hasNoCause()
-                        .hasMessageContaining("the last failure was java.io.IOException: no route")
+                        .hasMessageEndingWith("the last failure was java.io.IOException")
                         .hasMessageNotContaining("hunter2")
                         .isInstanceOfSatisfying(
                                 CircuitBreakerOpenException.class,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.BreakerScope;
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.Hedge;
 import dev.reknit.RateLimit;
 import dev.reknit.Retry;
@@ -95,9 +96,15 @@ class LivenessTest {
             // Without a timeout, a call waits for a lost reply until its caller gives up.
             calls.forEach(each -> each.cancel(true));
             awaitOtherThreads();
+            boolean cancelsSiblings = asynchronous && random.nextBoolean();
             for (int second = 0; second < RECOVERY.toSeconds(); second++) {
-                var unused = call(0);
+                var unused = cancelsSiblings ? firstOfTwo() : call(0);
                 time.advance(Duration.ofSeconds(1));
+            }
+            if (cancelsSiblings) {
+                assertThat(environment.view().breakers())
+                        .allMatch(each -> each.state().equals("CLOSED"));
+                time.advance(RECOVERY);
             }
             for (int i = 0; i < 20; i++) {
                 CompletableFuture<String> call = call(0);
@@ -112,6 +119,17 @@ class LivenessTest {
             assertThat(AdmissionStack.capture()).isEmpty();
             assertThat(time.pending()).isEmpty();
             assertThat(time.failures()).isEmpty();
+        }
+
+        /** Makes two calls, and cancels the first if a breaker rejects the second. */
+        private CompletableFuture<String> firstOfTwo() {
+            CompletableFuture<String> first = call(0);
+            var unused = call(0).whenComplete((value, failure) -> {
+                if (failure instanceof CircuitBreakerOpenException) {
+                    first.cancel(true);
+                }
+            });
+            return first;
         }
 
         private void awaitOtherThreads() {

@@ -135,8 +135,8 @@ class NestedCallsTest {
         failuresLeft = 1;
         assertThat(time.await(stock.aroundRetriedStage())).isEqualTo("ok");
         assertThat(breaker())
-                .extracting(BreakerView::calls, BreakerView::failures)
-                .containsExactly(3, 1L);
+                .extracting(BreakerView::state, BreakerView::failures)
+                .containsExactly("OPEN", 2L);
     }
 
     @Test

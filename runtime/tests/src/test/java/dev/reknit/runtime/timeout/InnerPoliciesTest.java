@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** What a timeout does to the policies inside of it, which hold what an attempt needs until it has really ended. */
@@ -120,7 +121,7 @@ class InnerPoliciesTest {
         release.countDown();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (book.lines.size() < 3 && System.nanoTime() - end < 0) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(1_000_000);
         }
         assertThat(book.lines).containsExactly("before", "abandoned", "ended");
     }
