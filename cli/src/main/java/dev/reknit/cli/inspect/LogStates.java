@@ -118,7 +118,8 @@ final class LogStates {
     }
 
     private @Nullable Followed stateBefore(LoggedState step, Identity identity) {
-        Followed state = step.base() == 0 ? new Followed(new StateTree()) : states.get(step.object());
+        Followed state =
+                step.base() == 0 && step.isSelfContained() ? new Followed(new StateTree()) : states.get(step.object());
         if (state != null && state.position >= step.base()) {
             return state;
         }
@@ -141,7 +142,7 @@ final class LogStates {
         if (start < step.base()) {
             LoggedCheckpoints changes = new LoggedCheckpoints(
                     source.logged(),
-                    start,
+                    base,
                     () -> tree[0] = new StateTree(),
                     (type, bytes) -> tree[0].record(type, bytes));
             source.read(start, step.position() - 1, (position, type, data) -> {

@@ -251,6 +251,12 @@ final class CheckpointTask {
         Takeovers.reportShared(journal.forCommit());
         journal.referred().save(false);
         if (!logsFirst) {
+            if (log.last() == 0
+                    && store.storage().durable() == 0
+                    && store.storage().failure() == null) {
+                // No record can build on a file at position 0, because a base of 0 marks a whole state.
+                long unused = log.declared();
+            }
             position = store.storage().isArchived() && store.storage().failure() == null
                     ? CheckpointAppender.appendCopy(object, file)
                     : Math.max(log.last(), store.storage().durable());

@@ -109,12 +109,12 @@ final class CommitVerification {
         }
     }
 
-    /** Reads the newest checkpoint or packed image, and returns its position; 0 if there is none. */
-    private long readBase(ObjectSource source) {
+    /** Reads the newest checkpoint or packed image. */
+    private RecoveryRule.Base readBase(ObjectSource source) {
         RecoveryRule.Base base = source.base();
         source.read(base, this::add);
         root = base.hasState() ? base.root() : root;
-        return base.position();
+        return base;
     }
 
     private void add(int type, byte[] bytes) {

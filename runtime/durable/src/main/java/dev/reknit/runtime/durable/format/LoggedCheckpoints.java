@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
     private final Runnable restart;
+    private final boolean basePrecedesJournal;
     private final LoggedState.Parts parts = new LoggedState.Parts();
     private final EncodedRecords.Taker state;
 
@@ -43,14 +44,15 @@ public final class LoggedCheckpoints implements RecordReader {
      * Creates a reader.
      *
      * @param logged the index of the object's records; null if there are none
-     * @param position the last record whose effect is in the state so far; 0 for none
+     * @param base the state so far
      * @param restart discards that state, because a whole one follows
      * @param state receives the encoded changes
      */
     public LoggedCheckpoints(
-            @Nullable LoggedObject logged, long position, Runnable restart, EncodedRecords.Taker state) {
+            @Nullable LoggedObject logged, RecoveryRule.Base base, Runnable restart, EncodedRecords.Taker state) {
         this.logged = logged;
-        this.position = position;
+        this.position = base.position();
+        this.basePrecedesJournal = base.precedesJournal();
         this.restart = restart;
         this.state = state;
     }
@@ -88,10 +90,8 @@ public final class LoggedCheckpoints implements RecordReader {
 
     private void readCommit(long at, CommitRecord commit, LoggedObject logged) {
         for (CommitRecord.Section each : commit.sections()) {
-            if (each.object() == logged.number() && each.isInline() && advance(at, each.base(), true)) {
-                each.forEach((type, record, length) -> apply(type, record));
-                root = each.root();
-                hash = each.hash();
+            if (each.object() == logged.number() && each.isInline()) {
+                take(LoggedState.of(at, each), true);
             }
             calls += each.object() == logged.number() && commit.isOfCall() && gap == 0 ? 1 : 0;
         }
@@ -105,7 +105,7 @@ public final class LoggedCheckpoints implements RecordReader {
     }
 
     private void take(LoggedState checkpoint, boolean isCommit) {
-        if (advance(checkpoint.position(), checkpoint.base(), isCommit)) {
+        if (advance(checkpoint, isCommit)) {
             checkpoint.records().accept(this::apply);
             root = checkpoint.root();
             hash = checkpoint.hash();
@@ -113,8 +113,11 @@ public final class LoggedCheckpoints implements RecordReader {
     }
 
     /** Advances to a record. Returns false if the state that the record builds on is damaged or missing. */
-    private boolean advance(long at, long base, boolean isCommit) {
-        RecoveryRule.Step step = RecoveryRule.Step.of(base, position);
+    private boolean advance(LoggedState next, boolean isCommit) {
+        long at = next.position();
+        RecoveryRule.Step step = basePrecedesJournal && position == 0 && next.base() == 0 && !next.isSelfContained()
+                ? RecoveryRule.Step.APPLY
+                : RecoveryRule.Step.of(next.base(), position);
         if (step == RecoveryRule.Step.REPLACE) {
             restart.run();
             wholeAt = at;

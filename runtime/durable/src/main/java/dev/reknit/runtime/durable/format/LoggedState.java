@@ -1,6 +1,8 @@
 package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.encoding.GraphMerge;
+import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.records.JournalRecord;
@@ -31,6 +33,18 @@ public record LoggedState(
                 section.root(),
                 section.hash(),
                 to -> section.forEach((type, bytes, length) -> to.take(type, bytes)));
+    }
+
+    /** Returns whether the records have the object and everything that it refers to. Takes time in their size. */
+    public boolean isSelfContained() {
+        try {
+            GraphMerge graph = new GraphMerge();
+            records.accept(graph::record);
+            graph.keep(root);
+            return true;
+        } catch (StateReadException incomplete) {
+            return false;
+        }
     }
 
     /** Joins the parts of the checkpoints of one object. Not thread-safe. */

@@ -121,7 +121,7 @@ public final class ObjectCompaction {
             }
         });
         LoggedCheckpoints changes = new LoggedCheckpoints(
-                logged, base.position(), () -> merge = new GraphMerge(), (type, bytes) -> merge.record(type, bytes));
+                logged, base, () -> merge = new GraphMerge(), (type, bytes) -> merge.record(type, bytes));
         long image = logged == null ? 0 : logged.lastImage();
         source.read(image <= until ? Math.max(start, image - 1) : start, until, (position, type, data) -> {
             JournalRecord record = JournalRecord.read(position, type, data);

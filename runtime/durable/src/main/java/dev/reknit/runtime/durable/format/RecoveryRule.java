@@ -52,6 +52,15 @@ public final class RecoveryRule {
             return file != null ? file.position() : packed != null && packed.image() != null ? packed.floor() : 0;
         }
 
+        /**
+         * Returns whether this is a state at position 0, as releases up to 5b2a88de wrote for a new object of a shared
+         * store. The changes that follow it have the base 0 too, so only {@link LoggedState#isSelfContained} tells
+         * them from a whole state.
+         */
+        public boolean precedesJournal() {
+            return hasState() && position() == 0;
+        }
+
         /** Returns the number of the object in its graph; 0 if there is no state. */
         public long root() {
             StoredCheckpoint file = file();

@@ -95,10 +95,12 @@ public final class PastState {
     }
 
     private void apply(LoggedState next) {
+        boolean mayBeChanges = recipe.base().precedesJournal()
+                && ahead.size() == recipe.logged().size();
         ahead.remove();
         header = new CheckpointHeader(
                 object().identity(), next.object(), next.hash(), next.root(), next.base(), false, 0, 0);
-        if (header.isFull()) {
+        if (header.isFull() && (!mayBeChanges || next.isSelfContained())) {
             values.clear();
         }
         next.records().accept(this::add);

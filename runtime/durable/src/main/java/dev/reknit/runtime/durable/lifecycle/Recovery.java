@@ -211,7 +211,7 @@ public final class Recovery implements ReplayListener {
             image.forEach(this::decode);
             calls.unsaved().volume().stateBytes(image.bytes());
         }
-        LoggedCheckpoints newer = readLog(source, base.position());
+        LoggedCheckpoints newer = readLog(source, base);
         if (base.hasState() || newer.isAny()) {
             fill(newer, base.file(), base.root(), base.hash());
         }
@@ -236,8 +236,8 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    private LoggedCheckpoints readLog(ObjectSource source, long after) {
-        LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), after, this::restart, this::decode);
+    private LoggedCheckpoints readLog(ObjectSource source, RecoveryRule.Base base) {
+        LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), base, this::restart, this::decode);
         newer.read(source, store.storage());
         checkNoGap(newer);
         return newer;
@@ -301,6 +301,7 @@ public final class Recovery implements ReplayListener {
             replayClusterCalls(newest);
         } else if (decoding.know(calls.unsaved().table())
                 && newest.gap() == 0
+                && position > 0
                 && (file == null || !file.isUnderFormerName())) {
             calls.resume(decoding, file, position, newest.isAny() || file == null);
         }
@@ -352,7 +353,10 @@ public final class Recovery implements ReplayListener {
     }
 
     private void reportUnknown(List<String> fields) {
-        if (!fields.isEmpty()) {
+        // A shared store recovers an object again at each reload.
+        if (!fields.isEmpty()
+                && (!store.isOfOneObject()
+                        || store.isFirst(List.of(RecoveryEvent.UnknownFields.class, Set.copyOf(fields))))) {
             environment.publish(
                     new RecoveryEvent.UnknownFields(object.toString(), store.toString(), String.join(", ", fields)));
         }
