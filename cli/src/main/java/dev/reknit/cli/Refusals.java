@@ -9,6 +9,7 @@ import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -24,15 +25,19 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
 
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
-        PrintWriter err = command.getErr();
-        String text = FailureText.of(
-                failure, command.getCommand() instanceof RepairCommand || command.getCommand() instanceof CopyCommand);
-        boolean json = parsed.originalArgs().contains(JSON);
-        err.println(json ? asJson(text, ExitCode.CANNOT) : "reknit: " + text);
-        if (parsed.originalArgs().contains(VERBOSE)) {
+        boolean writes = command.getCommand() instanceof RepairCommand || command.getCommand() instanceof CopyCommand;
+        report(failure, writes, parsed.originalArgs(), command.getErr());
+        return ExitCode.CANNOT;
+    }
+
+    /** @param writes whether the command needs to write */
+    static void report(Throwable failure, boolean writes, List<String> arguments, PrintWriter err) {
+        String text = FailureText.of(failure, writes);
+        err.println(arguments.contains(JSON) ? asJson(text, ExitCode.CANNOT) : "reknit: " + text);
+        if (arguments.contains(VERBOSE)) {
             failure.printStackTrace(err);
         }
-        return ExitCode.CANNOT;
+        err.flush();
     }
 
     @Override

@@ -34,17 +34,18 @@ import dev.reknit.cli.command.TakeoverCommand;
 import dev.reknit.cli.command.TopCommand;
 import dev.reknit.cli.command.VerifyCommand;
 import dev.reknit.cli.exit.ExitCode;
+import dev.reknit.cli.exit.FailureText;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.internal.ReleaseName;
 import dev.reknit.runtime.store.FileOwners;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -111,6 +112,10 @@ public final class Reknit {
      */
     private static final long STACK_BYTES = 1L << 30;
 
+    /** Encoded in advance, because other threads may keep the heap full. */
+    private static final byte[] NO_MEMORY =
+            ("reknit: " + FailureText.NO_MEMORY + "\n").getBytes(StandardCharsets.UTF_8);
+
     @Mixin
     private Root root = new Root();
 
@@ -121,11 +126,33 @@ public final class Reknit {
         boolean verbose = List.of(arguments).contains("--verbose");
         System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", verbose ? "debug" : "off");
         System.setProperty("picocli.converters.excludes", "java\\.sql\\..*");
-        CompletableFuture<Integer> code = new CompletableFuture<>();
-        Runnable command = () -> code.complete(
-                run(Encoding.writer(System.out), Encoding.writer(System.err), Encoding.arguments(arguments)));
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            // The command may be waiting for the thread that has failed.
+            if (failure instanceof Error) {
+                abort(failure, arguments);
+            }
+            failure.printStackTrace();
+        });
+        Runnable command = () -> {
+            try {
+                System.exit(
+                        run(Encoding.writer(System.out), Encoding.writer(System.err), Encoding.arguments(arguments)));
+            } catch (Throwable failure) {
+                abort(failure, arguments);
+            }
+        };
         new Thread(null, command, "reknit", STACK_BYTES).start();
-        System.exit(code.join());
+    }
+
+    /** Ends the JVM as a crash would, since a shutdown hook may wait for a thread that has failed. */
+    private static synchronized void abort(Throwable failure, String[] arguments) {
+        try {
+            Refusals.report(failure, false, List.of(arguments), Encoding.writer(System.err));
+        } catch (OutOfMemoryError stillFull) {
+            System.err.write(NO_MEMORY, 0, NO_MEMORY.length);
+        } finally {
+            Runtime.getRuntime().halt(ExitCode.CANNOT);
+        }
     }
 
     /** Runs a command, and returns its exit code. */

@@ -143,10 +143,15 @@ public final class BackupCommand implements Callable<Integer> {
             preview(sources, retention, known.id());
             return 0;
         }
-        try (BackupRepository backups = arguments.create(target, known.id()).labelSources(label)) {
+        try (BackupRepository backups = arguments.create(target, known.id()).labelSources(label);
+                WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json || objects.isEmpty())) {
+            Runnable counted = progress.counting("backed up", objects.size());
             for (StorePlace each : sources) {
+                progress.beforeOutput();
                 backUp(backups, each, retention);
+                counted.run();
             }
+            progress.erase();
             if (!known.remember(backups.id()) && !existing && !json) {
                 spec.commandLine()
                         .getOut()

@@ -7,6 +7,7 @@ import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.render.FindingsReport;
+import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.store.Verification;
 import dev.reknit.runtime.view.Json;
@@ -65,7 +66,10 @@ public final class CopyCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         StorePlace to = new StorePlace(target);
         arguments.warnOfCluster(arguments.place());
-        Copier.Result copy = new Copier(arguments.place(), to, arguments.keys(), move).copy(shared);
+        Copier.Result copy;
+        try (WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json)) {
+            copy = new Copier(arguments.place(), to, arguments.keys(), move, progress).copy(shared);
+        }
         spec.commandLine().getOut().println(json ? Json.of(asMap(to, copy)) : asText(to, copy));
         PrintWriter err = spec.commandLine().getErr();
         Inventory inventory = copy.inventory();

@@ -8,10 +8,12 @@ import dev.reknit.cli.inspect.PointInTime;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.StoredStates.StoredState;
+import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreCorruptException;
@@ -65,16 +67,41 @@ public final class ExportCommand implements Callable<Integer> {
     private boolean anyMissing;
     private boolean anyDamage;
 
+    /** Prints lines between the updates of the progress bar. */
+    private final class Output {
+        private final WorkProgress progress;
+        private final Runnable exported;
+
+        Output(WorkProgress progress, long expected) {
+            this.progress = progress;
+            this.exported = progress.counting("exported", expected);
+        }
+
+        void state(String line) {
+            progress.beforeOutput();
+            spec.commandLine().getOut().println(line);
+            exported.run();
+        }
+
+        void problem(@Nullable String line) {
+            progress.erase();
+            spec.commandLine().getErr().println(line);
+        }
+    }
+
     @Override
     public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
         StorePlace place = object.wholeStore();
-        if (place.isShared()) {
-            exportShared(place, err);
-        } else {
-            try (StoreView store = object.view()) {
-                export(store, object::select, err);
-                anyDamage |= object.reportDamage(store, err) != 0;
+        try (WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), false)) {
+            if (place.isShared()) {
+                exportShared(place, progress);
+            } else {
+                try (StoreView store = object.view()) {
+                    export(store, object::select, new Output(progress, 0));
+                    progress.erase();
+                    anyDamage |= object.reportDamage(store, err) != 0;
+                }
             }
         }
         boolean newest = at.equals(PointInTime.NEWEST);
@@ -87,7 +114,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     /** Exports the objects of a shared store as of one moment. A damaged object does not affect the others. */
-    private void exportShared(StorePlace place, PrintWriter err) {
+    private void exportShared(StorePlace place, WorkProgress progress) {
         KeyProvider keys = object.keys();
         try (SharedStoreLocator.Transaction transaction = place.readShared()) {
             List<Member> selected = object.select(transaction.objects());
@@ -95,17 +122,18 @@ public final class ExportCommand implements Callable<Integer> {
                 throw new CannotException("Each object of a shared store has its own positions. Pass a time to --at,"
                         + " or name one object.");
             }
+            Output output = new Output(progress, selected.size());
             transaction.read(selected, (member, files) -> {
                 boolean isDamaged = true;
                 try (StoreView store = StoreArguments.view(files, keys)) {
-                    export(store, (holdings, to) -> holdings.all().forEach(to), err);
+                    export(store, (holdings, to) -> holdings.all().forEach(to), output);
                     isDamaged = StoreArguments.isDamaged(store);
-                } catch (StoreCorruptException damaged) {
-                    err.println(damaged.getMessage());
+                } catch (StoreCorruptException | StateReadException damaged) {
+                    output.problem(damaged.getMessage());
                 }
                 if (isDamaged) {
                     anyDamage = true;
-                    err.println(Texts.object(new Identity(member.name(), member.key()))
+                    output.problem(Texts.object(new Identity(member.name(), member.key()))
                             + " is damaged, and its latest changes are not shown. See: reknit verify "
                             + Texts.argument(place.forCommand()));
                 }
@@ -113,36 +141,36 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private void export(StoreView store, BiConsumer<Holdings, Consumer<StoredObject>> selection, PrintWriter err) {
+    private void export(StoreView store, BiConsumer<Holdings, Consumer<StoredObject>> selection, Output output) {
         Holdings holdings = Holdings.of(store, !at.equals(PointInTime.NEWEST));
         StoredStates states = ObjectState.reader(store, at);
-        List<StoredObject> batch = new ArrayList<>();
+        List<Identity> batch = new ArrayList<>();
         selection.accept(holdings, each -> {
-            batch.add(each);
+            batch.add(each.identity()); // A packed object would keep its state in memory.
+            holdings.reportDoubts(List.of(each), spec.commandLine().getErr());
             if (batch.size() == BATCH) {
-                flush(batch, states, holdings, err);
+                flush(batch, states, holdings, output);
             }
         });
-        flush(batch, states, holdings, err);
+        flush(batch, states, holdings, output);
         String damage = holdings.damage();
         if (damage != null) {
             anyDamage = true;
-            err.println(damage);
+            output.problem(damage);
         }
     }
 
-    private void flush(List<StoredObject> batch, StoredStates states, Holdings holdings, PrintWriter err) {
-        states.read(batch.stream().map(StoredObject::identity).toList(), each -> export(each, holdings, err));
-        holdings.reportDoubts(batch, err);
+    private void flush(List<Identity> batch, StoredStates states, Holdings holdings, Output output) {
+        states.read(batch, each -> export(each, holdings, output));
         batch.clear();
     }
 
-    private void export(StoredState stored, Holdings holdings, PrintWriter err) {
+    private void export(StoredState stored, Holdings holdings, Output output) {
         anyPending |= stored.pendingCommands() > 0;
         anyMissing |= !stored.isRetained();
         if (stored.tree() == null) {
             if (!stored.isRetained() || stored.pendingCommands() > 0) {
-                err.println(ObjectState.absence(stored, at));
+                output.problem(ObjectState.absence(stored, at));
             }
             return;
         }
@@ -151,9 +179,9 @@ public final class ExportCommand implements Callable<Integer> {
         if (at.isLocal()) {
             map.put("at", at.text());
         }
-        spec.commandLine().getOut().println(Json.of(map));
+        output.state(Json.of(map));
         if (state.pendingCommands() > 0) {
-            err.println(state.pending());
+            output.problem(state.pending());
         }
     }
 }

@@ -73,8 +73,13 @@ public final class VerifyCommand implements Callable<Integer> {
         GoodCopies.refuseReplica(place.pathIfAny());
         Collection<StorePlace> objects = place.objects().values();
         int code = 0;
-        for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
-            code = Math.max(code, verified(each));
+        try (WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json || objects.isEmpty())) {
+            Runnable counted = progress.counting("verified", objects.size());
+            for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
+                progress.beforeOutput();
+                code = Math.max(code, verified(each));
+                counted.run();
+            }
         }
         return code;
     }
@@ -164,7 +169,8 @@ public final class VerifyCommand implements Callable<Integer> {
             found = again;
         }
         List<String> keys = keysInUse(place);
-        RepairPlan plan = from == null || !found.isDamaged() ? null : plan(place);
+        RepairPlan plan =
+                from == null || !found.isDamaged() || !found.unreadable().isEmpty() ? null : plan(place);
         if (json) {
             Map<String, Object> map = FindingsReport.asMap(found);
             if (!keys.isEmpty()) {
@@ -207,8 +213,15 @@ public final class VerifyCommand implements Callable<Integer> {
     private Findings found(StorePlace place) throws IOException {
         try (Folder folder = place.pin();
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
-            // The store is read twice: first its bytes, then its objects.
-            return Findings.of(progress.of(folder, 2 * StoreFiles.bytes(folder)), arguments.keys());
+            // The store is read for its bytes, for three indexes of its objects, and for their states.
+            Folder counted = progress.of(folder, 5 * StoreFiles.bytes(folder));
+            return Findings.of(counted, arguments.keys()).withStates(counted, arguments.keys(), object -> {
+                progress.erase();
+                spec.commandLine()
+                        .getErr()
+                        .println("Only the files of " + Texts.object(object)
+                                + " were checked. To read its state too, raise -Xmx in JAVA_OPTS.");
+            });
         }
     }
 }

@@ -7,7 +7,9 @@ import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.history.WholeObject;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
@@ -16,6 +18,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import dev.reknit.runtime.store.internal.History;
@@ -30,6 +33,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +44,10 @@ import org.jspecify.annotations.Nullable;
  * @param isMove whether the copy replaces the source, which must then be out of use
  */
 public record Copier(
-        StorePlace source, StorePlace target, @Nullable KeyProvider keys, boolean isMove) {
+        StorePlace source, StorePlace target, @Nullable KeyProvider keys, boolean isMove, WorkProgress progress) {
+    /** Copied files are written once, and read twice to verify their bytes and their objects. */
+    private static final int PASSES = 3;
+
     /**
      * A finished copy.
      *
@@ -94,7 +101,7 @@ public record Copier(
         List<Result> result = new ArrayList<>(1);
         Scratch.with(path -> {
             try (Folder files = DiskFolder.open(path)) {
-                StoreCopy.make(from, files);
+                StoreCopy.make(from, progress.of(files, StoreFiles.bytes(from)));
                 setResumesRuns(files, resumesRuns(from));
                 Folder named = new ForwardingFolder(files) {
                     @Override
@@ -133,8 +140,9 @@ public record Copier(
             }
             Instant begun = Instant.ofEpochMilli(System.currentTimeMillis());
             Folder files = to.begin();
-            StoreCopy.make(from, files);
-            Findings found = Findings.of(files, keys);
+            Folder counted = progress.of(files, PASSES * StoreFiles.bytes(from));
+            StoreCopy.make(from, counted);
+            Findings found = Findings.of(counted, keys);
             if (found.isDamaged()) {
                 throw StoreContents.damaged(source, found.damage().get(0));
             }
@@ -178,14 +186,16 @@ public record Copier(
                 throw UnsharedTarget.notFree(target);
             }
             StoreContents.Shared copy = new StoreContents.Shared(target, transaction, keys);
-            if (!transaction.objects().isEmpty() || !Inventory.of(copy).isEmpty()) {
+            if (!transaction.objects().isEmpty()
+                    || !Inventory.of(copy, () -> {}).isEmpty()) {
                 return new Result(false, null, recognize(from, copy));
             }
             Inventory expected = new Inventory();
-            from.forEachObject(each -> {
-                expected.add(each);
-                transaction.add(each.identity().member(), new PreparedObject(each, settings), each.mayHaveMessages());
-            });
+            copyObjects(
+                    from,
+                    expected,
+                    each -> transaction.add(
+                            each.identity().member(), new PreparedObject(each, settings), each.mayHaveMessages()));
             from.copyRunsTo(new Both(expected, copy.runs(settings.keys()), () -> pauses(expected)));
             Inventory found = verify(expected, copy);
             transaction.commit();
@@ -202,10 +212,7 @@ public record Copier(
             Folder files = to.begin();
             Inventory expected = new Inventory();
             try (UnsharedWriter writer = new UnsharedWriter(files, settings)) {
-                from.forEachObject(each -> {
-                    expected.add(each);
-                    writer.add(each);
-                });
+                copyObjects(from, expected, writer::add);
                 writer.writeRuns(runs -> from.copyRunsTo(new Both(expected, runs, expected::isPaused)));
             }
             StoreLayout.setCopyId(files, ""); // The journal is new, so the store is an original.
@@ -215,6 +222,15 @@ public record Copier(
             to.finish();
             return new Result(true, checked, found);
         }
+    }
+
+    private void copyObjects(StoreContents from, Inventory expected, Consumer<WholeObject> to) {
+        Runnable copied = progress.counting("copied", 0);
+        from.forEachObject(each -> {
+            expected.add(each);
+            to.accept(each);
+            copied.run();
+        });
     }
 
     /** Returns whether the next start resumes the unfinished workflow runs, instead of pausing them. */
@@ -239,7 +255,7 @@ public record Copier(
     }
 
     private Inventory verify(Inventory expected, StoreContents copy) throws IOException {
-        Inventory found = Inventory.of(copy);
+        Inventory found = Inventory.of(copy, progress.counting("verified", expected.objects()));
         if (!found.hasSameData(expected)) {
             throw new CannotException("Nothing was copied: the data that was read back from " + target
                     + " differs from the data that was written. Check its disk or database, and try again.");
@@ -251,8 +267,8 @@ public record Copier(
     /** Returns the contents of a target that already has this copy; rejects any other target. */
     private Inventory recognize(StoreContents from, StoreContents existing) {
         try {
-            Inventory found = Inventory.of(existing);
-            Inventory expected = Inventory.of(from);
+            Inventory found = Inventory.of(existing, progress.counting("found in the target", 0));
+            Inventory expected = Inventory.of(from, progress.counting("compared", found.objects()));
             if (found.hasSameData(expected) && (found.unfinishedRuns() == 0 || found.isPaused() == pauses(expected))) {
                 return found;
             }

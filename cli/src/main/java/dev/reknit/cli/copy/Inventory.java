@@ -28,9 +28,12 @@ public final class Inventory implements RunStore.Sink {
 
     private int earlierMessages;
 
-    static Inventory of(StoreContents contents) {
+    static Inventory of(StoreContents contents, Runnable progress) {
         Inventory inventory = new Inventory();
-        contents.forEachObject(inventory::add);
+        contents.forEachObject(each -> {
+            inventory.add(each);
+            progress.run();
+        });
         contents.copyRunsTo(inventory);
         return inventory;
     }

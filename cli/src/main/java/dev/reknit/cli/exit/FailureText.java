@@ -8,9 +8,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Turns the exception of a command into a message for the operator. */
 public final class FailureText {
+    public static final String NO_MEMORY =
+            "Out of memory. Run the command again with a larger heap, such as JAVA_OPTS=-Xmx4g, or java -Xmx4g -jar.";
+
+    /** Ends the search in a cycle of causes. */
+    private static final int MAX_CAUSES = 16;
+
     private FailureText() {}
 
     /**
@@ -18,7 +25,13 @@ public final class FailureText {
      *
      * @param writes whether the command needs to write
      */
-    public static String of(Exception failure, boolean writes) {
+    public static String of(Throwable failure, boolean writes) {
+        // A database driver or the writer of a store wraps the error.
+        if (Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(OutOfMemoryError.class::isInstance)) {
+            return NO_MEMORY;
+        }
         if (failure instanceof UncheckedIOException unchecked) {
             return of(Objects.requireNonNull(unchecked.getCause()), writes);
         }

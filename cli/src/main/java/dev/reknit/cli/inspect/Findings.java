@@ -6,6 +6,7 @@ import dev.reknit.cli.location.GivenKeys;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.LostObjects;
+import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.format.PackSalvage;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.store.Flaw;
@@ -16,9 +17,11 @@ import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Verification;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param lost the objects that cannot be recovered
  * @param gaps a sentence with the remedy for each object that is not lost, but whose commits build on a missing
  *     checkpoint
+ * @param unreadable a sentence for each object whose intact records make up no state; see {@link #withStates}
  * @param unknown why {@code missing}, {@code lost} and {@code gaps} could not be determined; null if they were
  *     determined
  */
@@ -38,7 +42,19 @@ public record Findings(
         List<Flaw> missing,
         List<Identity> lost,
         List<String> gaps,
+        List<String> unreadable,
         @Nullable String unknown) {
+    private static final int BATCH_OBJECTS = 10_000;
+
+    private Findings(
+            Verification verification,
+            List<Flaw> missing,
+            List<Identity> lost,
+            List<String> gaps,
+            @Nullable String unknown) {
+        this(verification, missing, lost, gaps, List.of(), unknown);
+    }
+
     public static Findings of(Folder folder, @Nullable KeyProvider keys) {
         Verification verification = Verification.of(folder, keys);
         try (StoreView store =
@@ -73,6 +89,36 @@ public record Findings(
         }
     }
 
+    /**
+     * Also reads each state that {@code export} would, unless damage is known already.
+     *
+     * @param skipped receives the objects that are too large for the heap
+     */
+    public Findings withStates(Folder folder, @Nullable KeyProvider keys, Consumer<Identity> skipped) {
+        if (exitCode() != 0) {
+            return this;
+        }
+        List<String> found = new ArrayList<>();
+        try (StoreView store =
+                StoreView.of(ForwardingFolder.borrow(folder), keys == null ? new GivenKeys(null) : keys)) {
+            StoredStates states = ObjectState.reader(store, PointInTime.NEWEST);
+            List<Identity> batch = new ArrayList<>();
+            for (Iterator<StoredObject> all = Holdings.of(store).all().iterator(); all.hasNext(); ) {
+                batch.add(all.next().identity());
+                if (batch.size() == BATCH_OBJECTS || !all.hasNext()) {
+                    states.check(
+                            batch,
+                            (object, why) -> found.add(Texts.object(object) + " cannot be read: " + why),
+                            skipped);
+                    batch.clear();
+                }
+            }
+            return new Findings(verification, missing, lost, gaps, found, null);
+        } catch (CannotException | StoreException failure) {
+            return new Findings(verification, missing, lost, gaps, found, failure.getMessage());
+        }
+    }
+
     private static List<String> gaps(StoreView store, List<Identity> lost) {
         Map<Identity, Long> gaps = ObjectState.reader(store, PointInTime.NEWEST).gaps();
         lost.forEach(gaps::remove);
@@ -90,7 +136,11 @@ public record Findings(
     }
 
     public boolean isDamaged() {
-        return verification.isDamaged() || !missing.isEmpty() || !lost.isEmpty() || !gaps.isEmpty();
+        return verification.isDamaged()
+                || !missing.isEmpty()
+                || !lost.isEmpty()
+                || !gaps.isEmpty()
+                || !unreadable.isEmpty();
     }
 
     /** Returns 0 only if every check was made and found nothing. */
@@ -108,6 +158,7 @@ public record Findings(
         missing.stream().map(Findings::text).forEach(damage::add);
         lost.forEach(each -> damage.add(Texts.object(each) + " cannot be recovered"));
         damage.addAll(gaps);
+        damage.addAll(unreadable);
         return damage;
     }
 

@@ -41,7 +41,11 @@ public final class FindingsReport {
             out.println("LOST     " + (findings.lost().size() - MAX_NAMED) + " more objects; --json lists all");
         }
         findings.gaps().forEach(each -> out.println("GAP      " + each));
-        if (findings.isDamaged() && hasCopy) {
+        findings.unreadable().forEach(each -> out.println("DAMAGED  " + Texts.plain(each)));
+        if (!findings.unreadable().isEmpty()) {
+            out.println(
+                    "The files are intact, so reknit repair cannot help. Restore these objects from a backup with reknit restore, or remove them.");
+        } else if (findings.isDamaged() && hasCopy) {
             out.println("The store is damaged.");
         } else if (findings.isDamaged()) {
             out.println(
@@ -65,6 +69,9 @@ public final class FindingsReport {
                 findings.missing().stream().map(FindingsReport::asMap).toList());
         map.put("lost", findings.lost().stream().map(Texts::object).toList());
         map.put("gaps", findings.gaps());
+        if (!findings.unreadable().isEmpty()) {
+            map.put("unreadable", findings.unreadable());
+        }
         if (findings.unknown() != null) {
             map.put("unknown", findings.unknown());
         }

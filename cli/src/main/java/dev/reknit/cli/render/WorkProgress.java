@@ -42,16 +42,41 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
 
     @Override
     public synchronized void accept(BackupProgress progress) {
-        long now = nanos.getAsLong();
-        if (now - lastReported < (isTerminal ? BAR_NANOS : LINE_NANOS)) {
-            return;
+        if (isDue()) {
+            show(progress.bytes(), progress.expected(), text(progress, lastReported - begun));
         }
-        lastReported = now;
-        String text = text(progress, now - begun);
+    }
+
+    /**
+     * Begins a step that is counted in objects, and shown only on a terminal.
+     *
+     * @param verb such as {@code copied}
+     * @param expected 0 if the number is unknown
+     * @return a task to run after each object
+     */
+    public Runnable counting(String verb, long expected) {
+        AtomicLong done = new AtomicLong();
+        return () -> count(verb, done.incrementAndGet(), expected);
+    }
+
+    private synchronized void count(String verb, long done, long expected) {
+        if (isTerminal && isDue()) {
+            show(done, expected, done + (expected == 0 ? "" : " of " + expected) + " objects " + verb);
+        }
+    }
+
+    private boolean isDue() {
+        long now = nanos.getAsLong();
+        boolean is = now - lastReported >= (isTerminal ? BAR_NANOS : LINE_NANOS);
+        lastReported = is ? now : lastReported;
+        return is;
+    }
+
+    private void show(long done, long expected, String text) {
         if (!isTerminal) {
             out.println(text);
         } else {
-            int filled = progress.expected() == 0 ? 0 : (int) (progress.bytes() * WIDTH / progress.expected());
+            int filled = expected == 0 ? 0 : (int) Math.min(WIDTH, done * WIDTH / expected);
             String bar = "[" + "#".repeat(filled) + " ".repeat(WIDTH - filled) + "]  " + text;
             out.print("\r" + bar + " ".repeat(Math.max(0, shown - bar.length())));
             shown = bar.length();
@@ -78,9 +103,20 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         return millis < 120_000 ? millis / 1_000 + " s" : millis / 60_000 + " min";
     }
 
-    /** Erases the bar. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        erase();
+    }
+
+    /** Erases the bar if stdout is on the terminal too. */
+    public void beforeOutput() {
+        if (System.console() != null) {
+            erase();
+        }
+    }
+
+    /** Erases the bar until the next progress. */
+    public synchronized void erase() {
         if (shown > 0) {
             out.print("\r" + " ".repeat(shown) + "\r");
             shown = 0;
@@ -91,9 +127,18 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
     /** Returns a display on a command's stderr, which is silent with JSON output. */
     public static WorkProgress of(CommandLine command, boolean json) {
         return new WorkProgress(
-                json ? new PrintWriter(Writer.nullWriter()) : command.getErr(),
-                System.console() != null,
-                System::nanoTime);
+                json ? new PrintWriter(Writer.nullWriter()) : command.getErr(), isOnTerminal(), System::nanoTime);
+    }
+
+    /** As {@link #of(CommandLine, boolean)}, but silent except on a terminal. */
+    public static WorkProgress onTerminal(CommandLine command, boolean isSilent) {
+        return of(command, isSilent || !isOnTerminal());
+    }
+
+    /** The launcher reports whether stderr is a terminal. Java knows only whether both stdin and stdout are. */
+    private static boolean isOnTerminal() {
+        String reported = System.getProperty("stderr.terminal");
+        return reported == null ? System.console() != null : Boolean.parseBoolean(reported);
     }
 
     /**

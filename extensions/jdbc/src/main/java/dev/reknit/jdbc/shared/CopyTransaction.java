@@ -24,13 +24,16 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -39,10 +42,14 @@ import java.util.stream.Collectors;
 /**
  * One SQL transaction that reads or writes all objects of a shared store. A reader therefore sees no half of a
  * transfer, and a crash of a writer leaves nothing behind. It is never retried. Not thread-safe.
+ *
+ * <p>The server has no statistics for the rows of this transaction, and may take the tables for empty. So each
+ * statement reads one table by its primary key; a join could take quadratic time.
  */
 public final class CopyTransaction implements SharedStoreLocator.Transaction {
     private static final int BATCH_OBJECTS = 200;
-    private static final long BATCH_BYTES = 8 << 20;
+    private static final long BATCH_BYTES =
+            Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
 
     /** How long the server waits for the next statement, and this client for an answer. */
     private static final int TIMEOUT_MILLIS = (int) TimeUnit.MINUTES.toMillis(30);
@@ -50,11 +57,19 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
     private final Database database;
     private final Connection connection;
     private final String store;
-    private final Map<Member, Stored> listed = new HashMap<>();
+    private final Map<Member, Stored> listed = new LinkedHashMap<>();
     private final List<Added> added = new ArrayList<>();
     private long addedBytes;
 
     private record Stored(long id, long bytes) {}
+
+    private record FileId(long folder, long file) {
+        static FileId of(ResultSet row) throws SQLException {
+            return new FileId(row.getLong(1), row.getLong(2));
+        }
+    }
+
+    private record Chunk(FileId file, long position, ByteBuffer data) {}
 
     private record Added(ObjectName name, Map<String, byte[]> files, boolean mayHaveMessages) {}
 
@@ -96,6 +111,14 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
     }
 
     private List<String> setLimits() throws SQLException {
+        if (dialect() == Dialect.POSTGRESQL) {
+            // A scan that was planned for an empty table would be reused for the full one. The penalty for a scan that
+            // cannot be avoided would start the JIT compiler.
+            Sql.run(
+                    connection,
+                    "select set_config(name, 'off', true) from pg_settings"
+                            + " where name in ('enable_seqscan', 'enable_nestloop', 'jit')");
+        }
         return Sql.run(connection, "select " + dialect().lockingFor(TIMEOUT_MILLIS, true));
     }
 
@@ -103,22 +126,53 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
     public List<Member> objects() {
         flush();
         listed.clear();
-        run(
-                "list the objects",
-                connection -> Sql.list(
-                        connection,
-                        "select l.name, l.id, sum(f.size) from reknit_lease l join reknit_file f on f.folder = l.id"
-                                + " where l.name like ? escape '!' group by l.name, l.id",
-                        row -> {
-                            listed.put(member(row.getString(1)), new Stored(row.getLong(2), row.getLong(3)));
-                            return true;
-                        },
-                        ObjectName.pattern(store)));
+        run("list the objects", connection -> list());
         return List.copyOf(listed.keySet());
     }
 
+    private boolean list() throws SQLException {
+        Map<Long, Member> batch = new LinkedHashMap<>();
+        try (PreparedStatement select = connection.prepareStatement(
+                "select id, name from reknit_lease where name like ? escape '!' order by id")) {
+            select.setFetchSize(BATCH_OBJECTS);
+            select.setString(1, ObjectName.pattern(store));
+            try (ResultSet rows = select.executeQuery()) {
+                while (rows.next()) {
+                    batch.put(rows.getLong(1), member(rows.getString(2)));
+                    if (batch.size() == BATCH_OBJECTS) {
+                        listIfSaved(batch);
+                    }
+                }
+            }
+        }
+        listIfSaved(batch);
+        return true;
+    }
+
+    private void listIfSaved(Map<Long, Member> batch) throws SQLException {
+        sizes(batch.keySet()).forEach(each -> listed.put(Objects.requireNonNull(batch.get(each.id())), each));
+        batch.clear();
+    }
+
+    /** Returns the size of each of some folders that has files. */
+    private List<Stored> sizes(Collection<Long> ids) throws SQLException {
+        return select(
+                "folder, sum(size) from reknit_file",
+                ids,
+                "group by folder order by folder",
+                row -> new Stored(row.getLong(1), row.getLong(2)));
+    }
+
+    private <T> List<T> select(String columnsAndTable, Collection<Long> folders, String order, Sql.RowMapper<T> mapper)
+            throws SQLException {
+        String sql = "select " + columnsAndTable + " where folder in (" + placeholders(folders.size()) + ") " + order;
+        return folders.isEmpty() ? List.of() : Sql.list(connection, sql, mapper, folders.toArray());
+    }
+
     private static Member member(String lease) {
-        return ObjectName.parse(lease.substring(ObjectName.PREFIX.length())).object();
+        Member parsed =
+                ObjectName.parse(lease.substring(ObjectName.PREFIX.length())).object();
+        return new Member(parsed.name().intern(), parsed.key());
     }
 
     @Override
@@ -140,36 +194,34 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
     }
 
     private boolean load(Map<Long, Folder> folders) throws SQLException {
-        String sql = "select f.folder, f.name, f.size, p.position, p.data from reknit_file f"
-                + " left join reknit_piece p on p.folder = f.folder and p.file = f.file"
-                + " where f.folder in (" + placeholders(folders.size()) + ") order by f.folder, f.file, p.number";
-        try (PreparedStatement select = connection.prepareStatement(sql)) {
-            Sql.bind(select, folders.keySet().toArray());
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    lay(Objects.requireNonNull(folders.get(rows.getLong(1))), rows);
-                }
+        Map<FileId, List<Chunk>> chunks = select(
+                        "folder, file, position, data from reknit_piece",
+                        folders.keySet(),
+                        "order by folder, file, number",
+                        row -> new Chunk(FileId.of(row), row.getLong(3), ByteBuffer.wrap(row.getBytes(4))))
+                .stream()
+                .collect(Collectors.groupingBy(Chunk::file));
+        select("folder, file, name, size from reknit_file", folders.keySet(), "order by folder, file", row -> {
+            FileId id = FileId.of(row);
+            try (DataFile file =
+                    Objects.requireNonNull(folders.get(id.folder())).create(row.getString(3))) {
+                fill(file, row.getLong(4), chunks.getOrDefault(id, List.of()));
+                return true;
+            } catch (IOException e) {
+                throw new SQLException(e.getMessage(), e);
             }
-        } catch (IOException e) {
-            throw new SQLException(e.getMessage(), e);
-        }
+        });
         return true;
     }
 
-    /** Writes the piece in the current row over its file. */
-    private static void lay(Folder folder, ResultSet row) throws SQLException, IOException {
-        String name = row.getString(2);
-        long size = row.getLong(3);
-        byte[] piece = row.getBytes(5);
-        try (DataFile file = folder.list().contains(name) ? folder.open(name) : folder.create(name)) {
-            if (file.size() < size) {
-                file.write(size - 1, ByteBuffer.allocate(1));
-            }
-            if (piece != null) {
-                file.write(row.getLong(4), ByteBuffer.wrap(piece));
-                file.truncate(size);
-            }
+    private static void fill(DataFile file, long size, List<Chunk> chunks) throws IOException {
+        if (size > 0) {
+            file.write(size - 1, ByteBuffer.allocate(1));
         }
+        for (Chunk each : chunks) {
+            file.write(each.position(), each.data());
+        }
+        file.truncate(size);
     }
 
     @Override
@@ -215,8 +267,9 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
     private Map<String, Long> reserve() throws SQLException {
         Batch leases = new Batch();
         // A process may have locked an object without saving anything.
-        for (long each : ids(" and not exists (select 1 from reknit_file f where f.folder = l.id)")
-                .values()) {
+        Set<Long> unsaved = new HashSet<>(ids().values());
+        sizes(unsaved).forEach(each -> unsaved.remove(each.id()));
+        for (long each : unsaved) {
             leases.add("delete from reknit_object where id = ?", each);
             leases.add("delete from reknit_lease where id = ?", each);
         }
@@ -225,14 +278,13 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
                 each.name().ofLease(),
                 Leases.FENCED));
         leases.run(connection, dialect(), sql -> sql);
-        return ids("");
+        return ids();
     }
 
-    private Map<String, Long> ids(String condition) throws SQLException {
+    private Map<String, Long> ids() throws SQLException {
         return Sql.list(
                         connection,
-                        "select name, id from reknit_lease l where name in (" + placeholders(added.size()) + ")"
-                                + condition,
+                        "select name, id from reknit_lease where name in (" + placeholders(added.size()) + ")",
                         row -> Map.entry(row.getString(1), row.getLong(2)),
                         added.stream().map(each -> each.name().ofLease()).toArray())
                 .stream()

@@ -9,6 +9,10 @@ import dev.reknit.Durability;
 import dev.reknit.cli.Reknit;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.JournaledMethods;
+import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.store.DiskFolder;
@@ -24,6 +28,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.lang.invoke.MethodHandles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -388,6 +393,31 @@ class CopyTest {
         assertThat(folder).doesNotExist();
         assertThat(reknit(3, "export", shared, "Cart")).contains("There is no object Cart");
         assertThat(reknit(3, "export", shared, "--at", "2")).contains("has its own positions");
+    }
+
+    @Test
+    void intactRecordsThatMakeUpNoState_failVerifyAsTheyFailExport() {
+        try (Store store = FolderStore.open(DiskFolder.open(folder), FolderStoreSettings.DEFAULTS)) {
+            long object = new Journal(store, new LogIndex(), "Cart", "ann", JournaledMethods.of(MethodHandles.lookup()))
+                    .declared();
+            long unused = store.append(
+                    RecordType.COMMIT,
+                    to -> {
+                        CommitRecord.putHead(to, 0, 1, new byte[0], 1);
+                        CommitRecord.putSection(to, object, 1, 0, 0, 0);
+                    },
+                    Durability.SYNC);
+        }
+        try (Service service = new Service(shared)) {
+            service.wallet("bob").add(7);
+        }
+        reknit(0, "copy", folder, shared + "/Cart/ann");
+
+        assertThat(reknit(3, "export", folder)).contains("object 1");
+        assertThat(reknit(1, "export", shared)).contains("\"ann\" is damaged", "\"sum\":7");
+        for (Object each : List.of(folder, shared)) {
+            assertThat(reknit(1, "verify", each)).contains("Cart \"ann\" cannot be read", "object 1");
+        }
     }
 
     @Test

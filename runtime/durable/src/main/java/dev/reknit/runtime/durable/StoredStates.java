@@ -7,11 +7,15 @@ import dev.reknit.runtime.durable.history.ObjectHistory;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.PastState;
 import dev.reknit.runtime.durable.history.Timeline;
+import dev.reknit.runtime.encoding.GraphMerge;
+import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoredStates {
-    /** The approximate total file size of the states that one pass over the journal loads. */
-    private static final long BATCH_BYTES = 16 << 20;
+    /** The memory that checking a state may take, for its bytes and the index of its parts. */
+    private static final int HEAP_PER_STORED_BYTE = 16;
 
     private final Instant time;
     private final Timeline timeline;
@@ -85,13 +90,53 @@ public final class StoredStates {
      * @throws dev.reknit.runtime.store.StoreException if a file that a state needs is damaged
      */
     public void read(List<Identity> identities, Consumer<StoredState> to) {
+        load(identities, (identity, recipe, past) -> to.accept(decode(identity, recipe, past)));
+    }
+
+    /**
+     * Checks that the records of some objects add up to complete states. Cheaper than {@link #read}.
+     *
+     * @param unreadable receives each object that has no such state, with the reason
+     * @param skipped receives the objects that are too large for the heap
+     */
+    @Internal
+    public void check(List<Identity> identities, BiConsumer<Identity, String> unreadable, Consumer<Identity> skipped) {
+        List<Identity> fitting = new ArrayList<>();
+        for (Identity each : identities) {
+            if (recipe(each).bytes() > Runtime.getRuntime().maxMemory() / HEAP_PER_STORED_BYTE) {
+                skipped.accept(each);
+            } else {
+                fitting.add(each);
+            }
+        }
+        load(fitting, (identity, recipe, past) -> {
+            CheckpointHeader header = past.header();
+            if (!recipe.isKnown()) {
+                unreadable.accept(identity, "Its state needs a checkpoint that is missing");
+            } else if (header != null) {
+                try {
+                    GraphMerge graph = new GraphMerge();
+                    readValues(past, graph::record);
+                    graph.keep(header.root());
+                } catch (StateReadException damaged) {
+                    unreadable.accept(identity, String.valueOf(damaged.getMessage()));
+                }
+            }
+        });
+    }
+
+    private interface Loaded {
+        void accept(Identity identity, Recipe recipe, PastState past);
+    }
+
+    private void load(List<Identity> identities, Loaded to) {
         Map<Identity, Recipe> batch = new LinkedHashMap<>();
         long bytes = 0;
         for (Identity each : identities) {
             Recipe recipe = recipe(each);
             batch.put(each, recipe);
-            bytes += recipe.baseBytes();
-            if (bytes > BATCH_BYTES) {
+            bytes += recipe.bytes();
+            if (bytes > Timeline.BATCH_BYTES) {
                 load(batch, to);
                 batch.clear();
                 bytes = 0;
@@ -133,11 +178,11 @@ public final class StoredStates {
         return timeline.of(identity, last, file -> !file.created().isAfter(time));
     }
 
-    private void load(Map<Identity, Recipe> batch, Consumer<StoredState> to) {
+    private void load(Map<Identity, Recipe> batch, Loaded to) {
         Map<ObjectHistory, PastState> loaded = new HashMap<>();
         timeline.load(List.copyOf(batch.values())).forEach(each -> loaded.put(each.object(), each));
-        batch.forEach((identity, recipe) ->
-                to.accept(decode(identity, recipe, Objects.requireNonNull(loaded.get(recipe.object())))));
+        batch.forEach(
+                (identity, recipe) -> to.accept(identity, recipe, Objects.requireNonNull(loaded.get(recipe.object()))));
     }
 
     private static StoredState decode(Identity identity, Recipe recipe, PastState past) {
@@ -146,11 +191,7 @@ public final class StoredStates {
             return new StoredState(identity, null, 0, 0, 0, 0, pendingCommands(past), recipe.isKnown());
         }
         StateTree tree = new StateTree();
-        past.values((type, bytes) -> {
-            if (type != EncodedRecords.CLUSTER_CALL) {
-                tree.record(type, bytes);
-            }
-        });
+        readValues(past, tree::record);
         StoredCheckpoint file = recipe.base().file();
         return new StoredState(
                 identity,
@@ -161,6 +202,14 @@ public final class StoredStates {
                 recipe.logged().size(),
                 pendingCommands(past) + past.clusterCalls(),
                 true);
+    }
+
+    private static void readValues(PastState past, EncodedRecords.Taker to) {
+        past.values((type, bytes) -> {
+            if (type != EncodedRecords.CLUSTER_CALL) {
+                to.take(type, bytes);
+            }
+        });
     }
 
     private static long pendingCommands(PastState past) {

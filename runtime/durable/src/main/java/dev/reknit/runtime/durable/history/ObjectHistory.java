@@ -7,7 +7,7 @@ import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.store.Snapshot;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +26,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObjectHistory {
     private Identity identity;
-    private final Set<Identity> names = new HashSet<>();
+
+    // A timeline has an instance for each object in the journal, so rarely used collections are created on demand.
+    private Set<Identity> names;
     private final NavigableSet<Long> numbers = new TreeSet<>();
     private final NavigableSet<Long> births = new TreeSet<>();
 
     /** The position of the first command, by the number that the object had then. */
-    private final Map<Long, Long> firstCalls = new HashMap<>(2);
+    private NavigableMap<Long, Long> firstCalls = Collections.emptyNavigableMap();
 
     private final NavigableSet<Long> ends = new TreeSet<>();
-    private final NavigableMap<Long, StoredCheckpoint> files = new TreeMap<>();
+    private NavigableMap<Long, StoredCheckpoint> files = Collections.emptyNavigableMap();
 
     /**
      * The logged states, keyed by position. The key of a checkpoint with several records is the position of its last
@@ -42,11 +44,17 @@ public final class ObjectHistory {
      */
     private final NavigableMap<Long, Logged> logged = new TreeMap<>();
 
-    private final NavigableMap<Long, CheckpointDirectory.Entry> entries = new TreeMap<>();
-    private final NavigableMap<Long, Long> aborted = new TreeMap<>();
+    private NavigableMap<Long, CheckpointDirectory.Entry> entries = Collections.emptyNavigableMap();
+    private NavigableMap<Long, Long> aborted = Collections.emptyNavigableMap();
 
     /** The commit positions of atomic calls whose checkpoints were pruned, by the last position of the checkpoint. */
-    private final NavigableMap<Long, Long> decisions = new TreeMap<>();
+    private NavigableMap<Long, Long> decisions = Collections.emptyNavigableMap();
+
+    /** The size of the object's records in the journal. */
+    private long journalBytes;
+
+    /** The position of the object's last record in the journal, other than a commit. */
+    private long lastRecord;
 
     /**
      * A checkpoint that occupies a range of positions in the journal.
@@ -78,11 +86,12 @@ public final class ObjectHistory {
             return base.hasState() || !logged.isEmpty();
         }
 
-        /** Returns the size of the base in its files or pack. */
-        public long baseBytes() {
-            long bytes = base.files().stream()
-                    .mapToLong(file -> file.snapshot().bytes())
-                    .sum();
+        /** Returns an upper bound for the size of the state in its files, its pack and the journal. */
+        public long bytes() {
+            long bytes = object.journalBytes
+                    + base.files().stream()
+                            .mapToLong(file -> file.snapshot().bytes())
+                            .sum();
             PackedObject packed = base.packed();
             if (packed != null) {
                 bytes += packed.image() == null ? 0 : packed.image().bytes();
@@ -108,7 +117,7 @@ public final class ObjectHistory {
 
     public ObjectHistory(Identity identity) {
         this.identity = identity;
-        names.add(identity);
+        names = Set.of(identity);
     }
 
     /** Returns the object's latest identity. */
@@ -125,11 +134,28 @@ public final class ObjectHistory {
         return numbers;
     }
 
+    void addJournalBytes(long bytes) {
+        journalBytes += bytes;
+    }
+
+    void recordAt(long position) {
+        lastRecord = position;
+    }
+
+    long lastRecord() {
+        return lastRecord;
+    }
+
+    private static <V> NavigableMap<Long, V> writable(NavigableMap<Long, V> map) {
+        return map.isEmpty() ? new TreeMap<>() : map;
+    }
+
     void born(long position) {
         births.add(position);
     }
 
     void called(long number, long position) {
+        firstCalls = writable(firstCalls);
         firstCalls.putIfAbsent(number, position);
     }
 
@@ -145,6 +171,7 @@ public final class ObjectHistory {
     }
 
     void add(StoredCheckpoint file) {
+        files = writable(files);
         files.put(file.number(), file);
     }
 
@@ -170,11 +197,13 @@ public final class ObjectHistory {
         if (it != null) {
             add(new Logged(it.first(), checkpoint, it.base(), false, Math.min(position, it.counts())));
         } else if (checkpoint != 0) {
+            decisions = writable(decisions);
             decisions.putIfAbsent(checkpoint, position);
         }
     }
 
     void aborted(long entry, long mark) {
+        aborted = writable(aborted);
         aborted.put(entry, mark);
     }
 
@@ -183,6 +212,7 @@ public final class ObjectHistory {
         if (entry == null) {
             ends.add(position);
         } else {
+            entries = writable(entries);
             entries.put(position, entry);
         }
     }
@@ -190,15 +220,23 @@ public final class ObjectHistory {
     /** Applies a rename by merging the history of the new name, which has no earlier records. */
     void continueAs(ObjectHistory renamed) {
         identity = renamed.identity;
+        names = new HashSet<>(names);
         names.addAll(renamed.names);
         numbers.addAll(renamed.numbers);
+        files = writable(files);
         files.putAll(renamed.files);
         logged.putAll(renamed.logged);
+        entries = writable(entries);
         entries.putAll(renamed.entries);
+        aborted = writable(aborted);
         aborted.putAll(renamed.aborted);
+        decisions = writable(decisions);
         decisions.putAll(renamed.decisions);
+        firstCalls = writable(firstCalls);
         firstCalls.putAll(renamed.firstCalls);
         births.addAll(renamed.births);
+        journalBytes += renamed.journalBytes;
+        lastRecord = Math.max(lastRecord, renamed.lastRecord);
         ends.addAll(renamed.ends);
     }
 

@@ -53,9 +53,16 @@ import org.jspecify.annotations.Nullable;
  * the latest consistent cut; the technique is known as rollback propagation.
  */
 public final class Timeline {
+    /** The stored size of the states that a caller should {@link #load} at once. */
+    public static final long BATCH_BYTES =
+            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+
     /** A deletion and an offline restore both retire an object's number; after pruning, they look the same. */
     private static final String FORGOTTEN_PARTNER =
             "a partner that has no checkpoint from that time, because it was deleted or replaced by a restore";
+
+    /** Reading this many records between two needed ones is cheaper than seeking. */
+    private static final int MAX_UNNEEDED_RECORDS = 8;
 
     private final List<Store> stores;
     private final Moment moment;
@@ -115,12 +122,19 @@ public final class Timeline {
         this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
         packs.names().forEach((number, identity) -> object(identity, number));
         // Calls are logged in the order in which they returned, but their timestamps show when they began.
-        read(0, record -> {
-            long position = record.position();
+        readEncoded(0, (position, type, data) -> {
+            int bytes = data.remaining();
+            JournalRecord record = JournalRecord.read(position, type, data);
             if (given.isEmpty() || position <= from) {
                 finder.read(record);
             }
             note(record);
+            if (record instanceof JournalRecord.OfObject own) {
+                find(own.object()).ifPresent(object -> {
+                    object.addJournalBytes(bytes);
+                    object.recordAt(position);
+                });
+            }
             long millis = CheckpointStamp.millisOf(record);
             firstTimed = millis == 0 ? firstTimed : Math.min(firstTimed, position);
             if (moment.isTime()
@@ -202,7 +216,8 @@ public final class Timeline {
             noteCommit(position, redo.commit());
         } else if (record instanceof JournalRecord.Declared declared) {
             Declaration declaration = declared.declaration();
-            ObjectHistory object = object(new Identity(declaration.name(), declaration.key()), declared.object());
+            ObjectHistory object =
+                    object(new Identity(declaration.name().intern(), declaration.key()), declared.object());
             if (declared.isCreation()) {
                 object.born(position);
             }
@@ -232,6 +247,7 @@ public final class Timeline {
             ObjectHistory object = byNumber.get(each.object());
             if (object != null && each.isInline()) {
                 object.add(logged(position, commit, each));
+                object.addJournalBytes(each.data().remaining());
             } else if (object != null) {
                 object.decided(each.spilledAt(), position);
             }
@@ -526,7 +542,7 @@ public final class Timeline {
             state.readCarried();
             each.object().numbers().forEach(number -> numbered.put(number, state));
         }
-        readEncoded(0, (position, type, data) -> {
+        readRecordsOf(recipes, (position, type, data) -> {
             JournalRecord record = JournalRecord.read(position, type, data);
             if (record instanceof JournalRecord.Commit redo) {
                 for (CommitRecord.Section each : redo.commit().sections()) {
@@ -543,5 +559,31 @@ public final class Timeline {
             }
         });
         return List.copyOf(states.values());
+    }
+
+    /** Reads at least the records that some states need, so that a batch of states does not cost the whole journal. */
+    private void readRecordsOf(List<Recipe> recipes, RecordReader reader) {
+        Store store = stores.get(0);
+        DirectAccess access = stores.size() == 1 ? store.directAccess() : null;
+        if (access == null || !access.lostRecords().isEmpty()) {
+            readEncoded(0, reader);
+            return;
+        }
+        NavigableMap<Long, Long> ranges = new TreeMap<>();
+        for (Recipe each : recipes) {
+            each.logged().forEach(state -> ranges.merge(state.first(), state.last(), Math::max));
+            if (each.object().lastRecord() > each.position()) {
+                ranges.merge(each.position() + 1, each.object().lastRecord(), Math::max);
+            }
+        }
+        DirectAccess.LogRanges log = access.log();
+        while (!ranges.isEmpty()) {
+            long first = ranges.firstKey();
+            long end = first;
+            while (!ranges.isEmpty() && ranges.firstKey() <= end + MAX_UNNEEDED_RECORDS) {
+                end = Math.max(end, ranges.pollFirstEntry().getValue());
+            }
+            log.read(Math.max(first, store.first()), Math.min(end, store.durable()), reader);
+        }
     }
 }

@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 
 /** Reads all objects of a store as {@link WholeObject}s, for a store of another kind. Changes nothing. */
 public final class WholeObjects {
-    private static final long BATCH_BYTES = 16 << 20;
     private static final int BATCH_OBJECTS = 10_000;
 
     private WholeObjects() {}
@@ -46,8 +45,8 @@ public final class WholeObjects {
                 throw refused(identity + " in " + store + " needs a checkpoint that is missing. See: reknit verify");
             }
             batch.add(recipe);
-            bytes += recipe.baseBytes();
-            if (bytes > BATCH_BYTES || batch.size() == BATCH_OBJECTS) {
+            bytes += recipe.bytes();
+            if (bytes > Timeline.BATCH_BYTES || batch.size() == BATCH_OBJECTS) {
                 load(timeline, batch, to);
                 bytes = 0;
             }
