@@ -1,5 +1,7 @@
 package dev.reknit.jdbc;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.reknit.weaver.ReknitPlugin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +11,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
@@ -18,8 +21,11 @@ public final class WovenClasses extends URLClassLoader {
     private static final String PACKAGE = "dev.reknit.jdbc.woven.";
     static final Path WOVEN = weave();
 
-    private WovenClasses(URL woven) {
+    private final UnaryOperator<String> edit;
+
+    private WovenClasses(URL woven, UnaryOperator<String> edit) {
         super(new URL[] {woven}, WovenClasses.class.getClassLoader());
+        this.edit = edit;
     }
 
     /** An object of one of them, as something that all loaders know; of classes of its own, as another process has them. */
@@ -32,8 +38,13 @@ public final class WovenClasses extends URLClassLoader {
     }
 
     public static Class<?> load(String name) {
+        return load(name, null);
+    }
+
+    /** Loads another version of a class. The edit must keep the length of each constant in a class file. */
+    public static Class<?> load(String name, UnaryOperator<String> edit) {
         try {
-            return new WovenClasses(WOVEN.toUri().toURL()).loadClass(PACKAGE + name);
+            return new WovenClasses(WOVEN.toUri().toURL(), edit).loadClass(PACKAGE + name);
         } catch (IOException | ClassNotFoundException e) {
             throw new AssertionError(e);
         }
@@ -48,6 +59,20 @@ public final class WovenClasses extends URLClassLoader {
                 return known;
             }
             return name.startsWith(PACKAGE) ? findClass(name) : super.loadClass(name, resolve);
+        }
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        if (edit == null) {
+            return super.findClass(name);
+        }
+        try {
+            Path file = WOVEN.resolve(name.replace('.', '/') + ".class");
+            byte[] bytes = edit.apply(Files.readString(file, ISO_8859_1)).getBytes(ISO_8859_1);
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
         }
     }
 

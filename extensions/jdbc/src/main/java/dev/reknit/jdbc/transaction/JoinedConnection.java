@@ -464,6 +464,16 @@ public final class JoinedConnection implements InvocationHandler {
         return is;
     }
 
+    /** Returns whether this connection runs alone, in a transaction that the application began during a unit. */
+    boolean isSecondTransactionOf(AtomicUnit unit) {
+        return began.unit() == unit && isManaged() && isActive() && live() == null;
+    }
+
+    /** Returns whether this transaction has both updated rows, and added calls to a unit. */
+    boolean hasRowsAndCallsOf(AtomicUnit unit) {
+        return hasUpdated() && unit.keptCalls() != began.keptCalls();
+    }
+
     private boolean mayHaveWritten() {
         try {
             return hasUpdated() || (isUsed() && ask() != WriteProbe.Answer.ONLY_READ);

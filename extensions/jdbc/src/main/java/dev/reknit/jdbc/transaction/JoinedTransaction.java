@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class JoinedTransaction extends DecidingTransaction {
             "a connection was closed with uncommitted changes. Call commit() or rollback() before close()";
 
     private final JoinedConnection owner;
+    private BooleanSupplier isSuspendedBySpring = () -> false;
     private final Connection connection;
     private final Thread thread = Thread.currentThread();
 
@@ -275,11 +277,32 @@ public final class JoinedTransaction extends DecidingTransaction {
         super.attach(to);
         user = owner;
         owner.joins(this);
+        isSuspendedBySpring = source.watchSuspension();
     }
 
     @Override
     public boolean isSuspended() {
         return pending != null && owner.isSuspended();
+    }
+
+    @Override
+    public @Nullable String innerTransactionRefusal() {
+        return pending == null || inner(pending.unit()) == null ? null : splitRefusal(pending.unit());
+    }
+
+    /**
+     * Returns the connection of a transaction that must end before this one, or null. Only Spring knows that: any other
+     * second connection may stay open until this transaction has committed.
+     */
+    private @Nullable JoinedConnection inner(AtomicUnit of) {
+        JoinedConnection latest = source.latest();
+        return latest != null && latest.isSecondTransactionOf(of) && isSuspendedBySpring.getAsBoolean() ? latest : null;
+    }
+
+    private static String splitRefusal(AtomicUnit of) {
+        return "the call is in an inner transaction (REQUIRES_NEW), but " + of.site() + " has locked objects in the"
+                + " outer one, and they cannot commit apart. Change them in the first transaction, or after that. If"
+                + " that method only queries, mark it @Checkpointed(readOnly = true)";
     }
 
     @Override
@@ -289,6 +312,11 @@ public final class JoinedTransaction extends DecidingTransaction {
             ending.takeBack();
         } else if (ending != null && isToCommit) {
             ending.commit();
+        } else if (ending != null) {
+            JoinedConnection inner = inner(ending.unit());
+            if (inner != null && inner.hasRowsAndCallsOf(ending.unit())) {
+                ending.unit().failCall(splitRefusal(ending.unit()));
+            }
         }
     }
 

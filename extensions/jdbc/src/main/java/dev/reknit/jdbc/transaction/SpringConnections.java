@@ -119,6 +119,12 @@ final class SpringConnections {
         return () -> completed.get() && connectionHolders().containsAll(holders);
     }
 
+    /** Returns a condition that holds while another transaction has suspended the current one. */
+    BooleanSupplier watchSuspension() {
+        List<?> holders = connectionHolders();
+        return () -> (boolean) call(isActual) && !connectionHolders().containsAll(holders);
+    }
+
     private List<?> connectionHolders() {
         Map<?, ?> bound = (Map<?, ?>) call(resources);
         return bound.keySet().stream()

@@ -214,6 +214,17 @@ public final class TransactionSource {
         return spring == null ? null : spring.watchCompletion();
     }
 
+    /** As {@link SpringConnections#watchSuspension}. */
+    BooleanSupplier watchSuspension() {
+        return spring == null ? () -> false : spring.watchSuspension();
+    }
+
+    /** Returns the connection on which this thread has last begun a transaction, or null. */
+    @Nullable
+    JoinedConnection latest() {
+        return begun.get().peek();
+    }
+
     /** As {@link SpringConnections#isWithoutTransaction}. */
     boolean isWithoutTransaction() {
         return spring != null && spring.isWithoutTransaction();

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.shared;
 
+import dev.reknit.jdbc.Customer;
 import dev.reknit.jdbc.DataSources;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wallet;
@@ -34,6 +35,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** One of several applications on a shared store, in this JVM. Its lease expires only when a test says so. */
 public final class SharedNode implements Clock, Scheduler, AutoCloseable {
     public static final Class<?> WALLET = WovenClasses.load("EffectWallet");
+    static final Class<?> CUSTOMER = WovenClasses.load("PlainCustomer");
+    static final Class<?> BILLED = WovenClasses.load("BilledCustomer");
     private static final Class<?> DEPOT = WovenClasses.load("Depot");
     private static final Class<?> MAILBOX = WovenClasses.load("Mailbox");
     private static final long TIMER_SPEEDUP = 20;
@@ -89,6 +92,17 @@ public final class SharedNode implements Clock, Scheduler, AutoCloseable {
 
     Warehouse warehouse(String key) {
         return (Warehouse) call(() -> Checkpoints.get(DEPOT, key));
+    }
+
+    Customer customer(Class<?> type, String key) {
+        return (Customer) call(() -> Checkpoints.get(type, key));
+    }
+
+    /** Runs a getter on another thread, while this one holds the object. */
+    <T> T whileHeld(Customer held, Supplier<T> getter) {
+        AtomicReference<T> result = new AtomicReference<>();
+        held.atomically(() -> result.set(start(getter).join()));
+        return result.get();
     }
 
     Wallet construct(String key) {

@@ -2,6 +2,7 @@ package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -261,6 +263,32 @@ public class SurroundingTransactionTest {
                     }))
                     .hasStackTraceContaining("cannot commit apart");
         }
+        assertBoth(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void changeInASecondTransaction_isRejectedAtTheCall_whichNamesTheQueryThatLocked(Kind of) {
+        start(of);
+        TransactionTemplate second = new TransactionTemplate(spring.getTransactionManager());
+        second.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        commit(() -> {
+            assertThat(ann().amounts()).isEmpty();
+            second.executeWithoutResult(
+                    status -> assertThatThrownBy(() -> node.get("bob").add(2))
+                            .hasMessageContainingAll("REQUIRES_NEW", "EffectWallet.amounts", "readOnly"));
+            pay(1);
+        });
+        List<Throwable> atTheCall = new ArrayList<>();
+        assertThatThrownBy(() -> commit(() -> {
+                    pay(100);
+                    second.executeWithoutResult(
+                            status -> atTheCall.add(catchThrowable(() -> ann().atomically(() -> insert(200)))));
+                }))
+                .hasStackTraceContaining("cannot commit apart");
+
+        assertThat(atTheCall).singleElement().isInstanceOf(RefusedCallException.class);
+        assertThat(node.get("bob").amounts()).isEmpty();
         assertBoth(1);
     }
 

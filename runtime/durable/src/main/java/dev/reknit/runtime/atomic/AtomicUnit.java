@@ -437,6 +437,12 @@ public final class AtomicUnit extends HeldLocks {
         return outer != null && outer.isSuspended();
     }
 
+    @Internal
+    @Override
+    protected @Nullable String innerTransactionRefusal() {
+        return outer == null ? null : outer.innerTransactionRefusal();
+    }
+
     /**
      * Returns the number of calls that have changed an object of a store with {@code joinTransactions}.
      *

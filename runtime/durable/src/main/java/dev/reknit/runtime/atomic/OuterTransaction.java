@@ -1,6 +1,8 @@
 package dev.reknit.runtime.atomic;
 
+import dev.reknit.runtime.internal.Internal;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An external transaction, such as that of a database, whose commit decides a unit. If the transaction began before the
@@ -20,6 +22,12 @@ public interface OuterTransaction extends Participant {
     /** Returns whether this transaction surrounds the unit, and the running code has opted out of it. */
     default boolean isSuspended() {
         return false;
+    }
+
+    /** Returns why changes cannot commit, if an inner transaction has suspended this one; otherwise null. */
+    @Internal
+    default @Nullable String innerTransactionRefusal() {
+        return null;
     }
 
     /**

@@ -75,9 +75,9 @@ public enum StoreCode implements Condition {
     STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
     SHARED_FIELD_NOT_RESET(
             WARN,
-            "transient collection keeps its contents when another process changes the object",
+            "transient field keeps its contents after a rollback or a change of another process",
             "field",
-            "create a cache at its first use, in a non-final field; mark any other collection @Ephemeral"),
+            "create a cache at its first use, in a non-final field; mark any other field @Ephemeral"),
     SHARED_OBJECT_OWNED(
             WARN,
             "object of a shared store constructed with new, other processes cannot use it, and it can change"

@@ -92,8 +92,22 @@ public abstract class HeldLocks {
         return false;
     }
 
+    /** Returns why changes cannot commit, if the running code is in a second database transaction; otherwise null. */
+    @Internal
+    protected @Nullable String innerTransactionRefusal() {
+        return null;
+    }
+
+    /** Returns why the running code must not change an object; null if it may. */
+    final @Nullable String refusalOfChanges(@Nullable CommitListener object) {
+        if (object == null || !object.joinsTransactions()) {
+            return null;
+        }
+        return isSuspended() ? SUSPENDED : innerTransactionRefusal();
+    }
+
     /** Returns whether an object joins transactions, and this one is suspended. */
-    final boolean isSuspendedFor(@Nullable CommitListener object) {
+    private boolean isSuspendedFor(@Nullable CommitListener object) {
         return object != null && object.joinsTransactions() && isSuspended();
     }
 

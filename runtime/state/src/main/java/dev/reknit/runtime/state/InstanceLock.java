@@ -193,8 +193,16 @@ public final class InstanceLock extends ReentrantLock {
             if (listener != null && result != null && CopyRules.isCopied(result)) {
                 listener.handedOut(result);
             }
+            returnedToResidence(result);
         } catch (VirtualMachineError exhausted) {
             // Ignored, because the call has to end. The next checkpoint compares the result anyway.
+        }
+    }
+
+    void returnedToResidence(@Nullable Object result) {
+        Residence shared = residence();
+        if (shared != null && result != null) {
+            shared.returned(result);
         }
     }
 

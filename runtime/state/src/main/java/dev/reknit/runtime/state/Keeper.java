@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -389,6 +390,14 @@ public abstract class Keeper {
                 object.reknit$mark(object.reknit$mark() | IN_FINAL_STATE);
             }
         }
+    }
+
+    /** Returns whether an object was in the final state of a keeper that is gone, and has had no keeper since. */
+    @Internal
+    public static boolean isOrphan(Object object) {
+        return object instanceof Marked part
+                && (part.reknit$mark() & (IN_FINAL_STATE | SHARED)) == IN_FINAL_STATE
+                && of(part) == null;
     }
 
     /** Declares that only the {@linkplain #noteInFinalState noted} objects are parts, so no other write can be lost. */

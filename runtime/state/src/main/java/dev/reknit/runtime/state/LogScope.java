@@ -313,6 +313,8 @@ final class LogScope extends CopyingScope {
     public void returning(@Nullable Object result) {
         if (lock != null && heldBefore == 0) {
             lock.returned(result);
+        } else if (lock != null && lock.residence() != null && outermostOnItsObject() == this) {
+            lock.returnedToResidence(result);
         }
     }
 
@@ -363,6 +365,7 @@ final class LogScope extends CopyingScope {
             }
             withTouches(ScopeTouches::report);
             withTouches(ScopeTouches::retainReported);
+            checkShared();
             if (depth > 0) {
                 log.scope(depth - 1).compensations.add(journal);
             }
@@ -377,6 +380,12 @@ final class LogScope extends CopyingScope {
             throw failure;
         } finally {
             end();
+        }
+    }
+
+    private void checkShared() {
+        if (log.completion != null) {
+            log.completion.beforeCommit(log, referencesBefore);
         }
     }
 
@@ -395,6 +404,7 @@ final class LogScope extends CopyingScope {
                 if (touches != null) {
                     withTouches(ScopeTouches::report);
                 }
+                checkShared();
                 unit.commit(log);
             }
         } catch (Throwable failure) {
@@ -425,8 +435,8 @@ final class LogScope extends CopyingScope {
                     + " or remove readOnly";
         }
         HeldLocks unit = log.unit();
-        if (why == null && hasEntries && lock != null && unit != null && unit.isSuspendedFor(listener())) {
-            why = HeldLocks.SUSPENDED;
+        if (why == null && hasEntries && lock != null && unit != null) {
+            why = unit.refusalOfChanges(listener());
         }
         if (why != null && hasEntries && isChanged()) {
             CheckpointPlan called = Objects.requireNonNull(plan);
@@ -582,7 +592,20 @@ final class LogScope extends CopyingScope {
             keep(taken, known);
         }
         compensating.forEach(Runnable::run);
+        if (restored > 0 && log.completion != null) {
+            log.completion.rolledBack(this::isIdle);
+        }
         return restored;
+    }
+
+    /** As {@link Residence.Completion#rolledBack} defines it. */
+    private boolean isIdle(Object object) {
+        for (int i = 0; i < depth; i++) {
+            if (log.scope(i).self == object) {
+                return false;
+            }
+        }
+        return depth > 0;
     }
 
     private void end() {

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Internal;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,10 @@ public interface Residence {
     /** Releases a {@linkplain #isRetained retained} lock early, after all changes under it were rolled back. */
     default void leaveRolledBack() {}
 
+    /** Notes the result of a method, which the caller may use after the lock is released. */
+    @Internal
+    default void returned(Object result) {}
+
     /** Runs before the default {@link #enter} takes the lock. */
     void awaitHandover();
 
@@ -84,6 +90,18 @@ public interface Residence {
         static void set(Completion completion) {
             UndoLog.ofThread().completion = completion;
         }
+
+        /** Throws if the changes since a position of the undo log must not be committed. */
+        @Internal
+        default void beforeCommit(UndoLog log, int from) {}
+
+        /**
+         * Notes that changes were rolled back, possibly only those of a nested call or since a savepoint.
+         *
+         * @param isIdle tests whether the transaction continues, and no enclosing call has an object as its receiver
+         */
+        @Internal
+        default void rolledBack(Predicate<Object> isIdle) {}
 
         /**
          * Completes the call, after its last scope has closed. Throws only if the call was not rolled back and its

@@ -5,8 +5,10 @@ import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.GraphPatch;
 import dev.reknit.runtime.journal.CommitRecord;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +62,10 @@ public final class ForeignChanges {
     /**
      * Applies the object's section of the record at a position.
      *
+     * @param mayChange tests whether an existing part may be changed in place
      * @throws StateReadException if it cannot be applied in place; the object must then be recovered
      */
-    public void apply(long position, CommitRecord.Section section) {
+    public void apply(long position, CommitRecord.Section section, Predicate<Object> mayChange) {
         if (!section.isInline()
                 || section.base() == 0
                 || section.base() > pending.baseline().position()) {
@@ -71,7 +74,7 @@ public final class ForeignChanges {
         applying = Thread.currentThread();
         try {
             boolean unused = state.watchList().suspend(() -> {
-                patch.apply(section.root(), section::forEach, state.watchList()::changedByCall);
+                patch.apply(section.root(), section::forEach, mayChange, state.watchList()::changedByCall);
                 return true;
             });
         } finally {
@@ -86,6 +89,11 @@ public final class ForeignChanges {
     /** As {@link GraphPatch#declarations}. */
     public int declarations() {
         return patch.declarations();
+    }
+
+    /** As {@link GraphPatch#classes}. */
+    public List<Class<?>> classes() {
+        return patch.classes();
     }
 
     /** Called by any thread. */

@@ -23,11 +23,17 @@ import org.jspecify.annotations.Nullable;
  * which has uncommitted changes in the object. That call may in turn be waiting for the getter's thread, so the getter
  * then reads a <i>snapshot</i>: a second instance with the committed state. Getters therefore cause no deadlock.
  *
+ * <p>A snapshot answers only with {@linkplain ResultKinds#isValue values}, since a change to one of its parts would be
+ * lost. Any other result comes from the live object, as in a store of one process.
+ *
  * <p>Thread-safe.
  */
 final class CommittedReads {
-    /** Long enough for a typical call to commit. It affects only the cost of a getter, not its result. */
+    /** Long enough for a typical call to commit. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** How long a getter of a part waits for a read-only call that keeps the object from catching up. */
+    private static final long READER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int MAX_REPEATS = 3;
 
@@ -45,6 +51,9 @@ final class CommittedReads {
     private final ReentrantLock creating = new ReentrantLock();
 
     private volatile @Nullable SoftReference<Snapshot> snapshot;
+
+    /** The value of {@link ObjectCopy#changes} at which a getter has waited in vain for a read-only call. */
+    private volatile long blockedAt = -1;
 
     private record Snapshot(Object object, Image image) {}
 
@@ -67,6 +76,9 @@ final class CommittedReads {
     /** As {@link MovableObject#read}. */
     @Nullable
     Object read(Getter getter) throws Throwable {
+        if (lock.isHeldByCurrentThread()) {
+            return runLive(getter);
+        }
         Seen seen = null;
         int repeats = 0;
         while (!copy.hasEnded()) {
@@ -75,7 +87,7 @@ final class CommittedReads {
             if (!ObjectCopy.isOpen(changes) && seen.version.isIn(copy.image()) && repeats <= MAX_REPEATS) {
                 copy.confirmed(seen.requests);
                 try {
-                    Object result = run(getter, self);
+                    Object result = runLive(getter);
                     if (isUnchanged(changes)) {
                         return result;
                     }
@@ -86,7 +98,9 @@ final class CommittedReads {
                 }
                 repeats++;
             } else if (repeats > MAX_REPEATS || !awaitLock(seen.version)) {
-                return run(getter, snapshot(seen.version));
+                Object second = snapshot(seen.version);
+                Object result = run(getter, second);
+                return ResultKinds.isValue(result, second) ? result : readPart(getter, seen);
             } else if (update(seen)) {
                 lock.unlock();
             } else {
@@ -94,6 +108,65 @@ final class CommittedReads {
             }
         }
         return run(getter, self);
+    }
+
+    /** Runs a getter on the live object, even during a call, but not while the object catches up or is reloaded. */
+    private @Nullable Object readPart(Getter getter, Seen first) throws Throwable {
+        long began = System.nanoTime();
+        for (Seen seen = first; !copy.hasEnded(); ) {
+            long updates = copy.updates();
+            if (!ObjectCopy.isOpen(updates) && isAsCurrentAsPossible(seen.version, began)) {
+                try {
+                    Object result = runLive(getter);
+                    if (isNotUpdated(updates)) {
+                        return result;
+                    }
+                } catch (Throwable failure) {
+                    if (isNotUpdated(updates)) {
+                        throw failure;
+                    }
+                }
+            } else if (tryLock(lock, WAIT_NANOS)) {
+                if (update(seen)) {
+                    lock.unlock();
+                } else {
+                    seen = see();
+                }
+            } else if (System.nanoTime() - began > store.timeoutNanos() + READER_WAIT_NANOS) {
+                throw tooLong();
+            }
+        }
+        return run(getter, self);
+    }
+
+    /**
+     * A call that may change the object has its row, and so the newest state. A read-only call may have an older one,
+     * and may be waiting for this thread.
+     */
+    private boolean isAsCurrentAsPossible(Version version, long waitingSince) {
+        long changes = copy.changes();
+        if (ObjectCopy.isOpen(changes) || version.isIn(copy.image())) {
+            return true;
+        }
+        if (!lock.isLocked() || copy.image().isDiscarded()) {
+            return false;
+        }
+        if (System.nanoTime() - waitingSince > READER_WAIT_NANOS) {
+            blockedAt = changes;
+        }
+        return blockedAt == changes;
+    }
+
+    private boolean isNotUpdated(long updates) {
+        VarHandle.acquireFence();
+        return copy.updates() == updates;
+    }
+
+    /** Notes the result before the caller validates the read, so that a concurrent update cannot miss it. */
+    private @Nullable Object runLive(Getter getter) throws Throwable {
+        Object result = run(getter, self);
+        copy.returnedByGetter(result);
+        return result;
     }
 
     private boolean isUnchanged(long changes) {

@@ -1,149 +1,222 @@
 package dev.reknit.runtime.durable.shared;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
-import dev.reknit.runtime.state.fields.DeclaredField;
-import dev.reknit.runtime.state.fields.FieldRole;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.jdk.Views;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.write.TrialEncoding;
+import dev.reknit.runtime.state.InstanceLock;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resets an object before it is reloaded, because recovery expects a newly constructed object. For example, a transient
- * field may cache a value of the old state. Thread-safe.
+ * Resets the caches of a shared object after a change of another process, and after a rollback. The rule is the same
+ * for the object and its parts: non-final {@link UnsavedFields} return to their constructed values, and no object in
+ * them is cleared. A rollback leaves {@code Ephemeral} fields alone, as in every store.
+ *
+ * <p>Thread-safe, but the methods that read the state need the object's lock.
  */
 final class ConstructedState {
-    private static final ClassValue<List<Field>> UNSAVED = new ClassValue<>() {
-        @Override
-        protected List<Field> computeValue(Class<?> type) {
-            List<Field> fields = new ArrayList<>();
-            for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
-                OpenPackages.share(each);
-                Stream.of(each.getDeclaredFields())
-                        .filter(ConstructedState::isUnsaved)
-                        .forEach(fields::add);
-            }
-            fields.forEach(each -> each.setAccessible(true));
-            return fields;
-        }
-    };
-
     private final Object self;
+    private final StateTypes types;
 
+    /** The resettable fields of the object, and of the parts that its constructor has created. */
     @GuardedBy("this")
-    private final List<Field> fields;
+    private final Map<Object, List<Slot>> slots = new IdentityHashMap<>(1);
 
-    private final @Nullable Object[] initial;
-
-    /**
-     * The field values immediately after the first recovery; null before that recovery, and again after the factory has
-     * returned.
-     */
+    /** Whether the constructor has returned, and the factory has not. */
     @GuardedBy("this")
-    private @Nullable Object @Nullable [] recovered;
+    private boolean isInFactory;
 
     /** An image of the constructed state, since a log of commands may begin at that state, without a checkpoint. */
     private final @Nullable StateImage image;
 
-    ConstructedState(DurableObject durable, Object self) {
-        this.self = self;
-        this.fields = UNSAVED.get(durable.type().type());
-        this.initial = read();
-        this.image = !durable.type().logsEffects()
-                ? StateImage.of(self, durable.context().types())
-                : null;
+    /** One field of one object. */
+    private static final class Slot {
+        private final Field field;
+        private final Object holder;
+        private @Nullable Object initial;
+
+        /** The value immediately after the first recovery, until the factory has returned. */
+        private @Nullable Object recovered;
+
+        Slot(Field field, Object holder) {
+            this.field = field;
+            this.holder = holder;
+            this.initial = Instances.get(field, holder);
+        }
+
+        void noteRecovered() {
+            recovered = Instances.get(field, holder);
+        }
+
+        void keepInjected() {
+            Object now = Instances.get(field, holder);
+            if (field.getType().isPrimitive() ? !Objects.equals(now, recovered) : now != recovered) {
+                initial = now;
+            }
+            recovered = null;
+        }
+
+        void reset() {
+            Instances.set(field, holder, initial);
+        }
     }
 
-    private static boolean isUnsaved(Field field) {
-        return !Modifier.isFinal(field.getModifiers())
-                && !field.isSynthetic()
-                && DeclaredField.role(field).isLeftToApplication();
+    ConstructedState(DurableObject durable, Object self) {
+        this.self = self;
+        this.types = durable.context().types();
+        for (Object part : allParts(self)) {
+            for (Field each : UnsavedFields.of(part.getClass()).resettable()) {
+                slots.computeIfAbsent(part, any -> new ArrayList<>()).add(new Slot(each, part));
+            }
+        }
+        this.image = !durable.type().logsEffects() ? StateImage.of(self, types) : null;
     }
 
     synchronized void constructorReturned() {
-        recovered = read();
+        forEachSlot(Slot::noteRecovered);
+        isInFactory = true;
     }
 
     /** Keeps the values that the factory has injected after the constructor. */
     synchronized void factoryReturned() {
-        @Nullable Object[] now = read();
-        for (int i = 0; recovered != null && i < now.length; i++) {
-            if (fields.get(i).getType().isPrimitive()
-                    ? !Objects.equals(now[i], recovered[i])
-                    : now[i] != recovered[i]) {
-                initial[i] = now[i];
-            }
+        if (isInFactory) {
+            forEachSlot(Slot::keepInjected);
+            isInFactory = false;
         }
-        recovered = null;
     }
 
+    @GuardedBy("this")
+    private void forEachSlot(Consumer<Slot> action) {
+        slots.values().forEach(ofPart -> ofPart.forEach(action));
+    }
+
+    /** Prepares a reload, because recovery expects a newly constructed object. */
     void restore() {
-        resetUnsavedFields();
+        reset(keptParts(), any -> true);
         if (image != null) {
             image.fill(self);
         }
     }
 
-    synchronized void resetUnsavedFields() {
+    /** Resets the object and its constructed parts. That suffices after catching up, when no part has a cache. */
+    void resetUnsavedFields() {
+        reset(Set.of(), any -> true);
+    }
+
+    private synchronized void reset(Set<Object> parts, Predicate<Field> selected) {
         factoryReturned();
-        try {
-            for (int i = 0; i < initial.length; i++) {
-                fields.get(i).set(self, initial[i]);
+        forEachSlot(each -> {
+            if (selected.test(each.field)) {
+                each.reset();
             }
-        } catch (IllegalAccessException impossible) {
-            throw new AssertionError(impossible);
+        });
+        for (Object each : parts) {
+            if (!slots.containsKey(each)) {
+                UnsavedFields.of(each.getClass()).resetAsRecovered(each, types, selected);
+            }
         }
     }
 
     /**
-     * Returns the transient collections of a new object that keep their contents. Each may be a cache, which would become
-     * stale, or a list of listeners, which must stay.
+     * Resets all caches in place, so that the parts which callers hold stay valid. Searches the state only if a part may
+     * have a cache.
+     *
+     * @param saved the classes of the saved state
+     * @param notReset receives the names of the fields that keep a mutable object
+     * @return false if nothing was reset, because {@code AfterRecovery} methods have to rebuild the caches in a reload
      */
-    static List<String> neverReset(Object constructed) {
-        Class<?> type = constructed.getClass();
-        List<String> names = new ArrayList<>();
-        for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (DeclaredField.role(field) == FieldRole.TRANSIENT
-                        && (Map.class.isAssignableFrom(field.getType())
-                                || Collection.class.isAssignableFrom(field.getType()))
-                        && !isNull(field, constructed)) {
-                    names.add(each.getName() + '.' + field.getName());
-                }
-            }
+    boolean resetAfterRollback(List<Class<?>> saved, Consumer<String> notReset) {
+        boolean isInParts = saved.stream()
+                .anyMatch(
+                        each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache());
+        if (isRebuilt(self.getClass()) || saved.stream().anyMatch(ConstructedState::isRebuilt)) {
+            return !isInParts && !UnsavedFields.of(self.getClass()).mayHaveCache();
         }
-        return Settling.of(type).asks() ? List.of() : names;
+        Set<Object> parts = isInParts ? allParts(self) : Set.of();
+        reset(parts, UnsavedFields::mayBeCache);
+        report(parts, notReset);
+        return true;
     }
 
-    private static boolean isNull(Field field, Object holder) {
-        OpenPackages.share(field.getDeclaringClass());
-        try {
-            return field.trySetAccessible() && field.get(holder) == null;
-        } catch (IllegalAccessException impossible) {
-            throw new AssertionError(impossible);
+    /** Names the fields of a new object and its parts that keep a mutable object. */
+    static void reportNeverReset(Object constructed, Consumer<String> to) {
+        if (!isRebuilt(constructed.getClass())) {
+            report(allParts(constructed), to);
         }
     }
 
-    @GuardedBy("this")
-    private @Nullable Object[] read() {
-        @Nullable Object[] values = new Object[fields.size()];
-        try {
-            for (int i = 0; i < values.length; i++) {
-                values[i] = fields.get(i).get(self);
+    private static void report(Set<Object> parts, Consumer<String> to) {
+        for (Object each : parts) {
+            UnsavedFields fields = UnsavedFields.of(each.getClass());
+            if (fields.mayHaveCache() && !isRebuilt(each.getClass())) {
+                fields.reportMutable(each, parts, to);
             }
-        } catch (IllegalAccessException impossible) {
-            throw new AssertionError(impossible);
         }
-        return values;
+    }
+
+    private static boolean isRebuilt(Class<?> type) {
+        return Settling.of(type).asks();
+    }
+
+    /** Returns the object, and the parts that a reload fills in place: those that it reaches through final fields. */
+    Set<Object> keptParts() {
+        Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<Object> ahead = new ArrayDeque<>();
+        for (Object next = self; next != null; next = ahead.poll()) {
+            if (!isOwn(next, self) || !kept.add(next)) {
+                continue;
+            }
+            if (Serializers.of(next) instanceof Views view) {
+                ahead.add(view.shown(next));
+            } else if (ResultKinds.isImmutableHolder(next)) {
+                ResultKinds.contents(next, ahead::add);
+            } else {
+                UnsavedFields.of(next.getClass()).forEachInFinalField(next, ahead::add);
+            }
+        }
+        return kept;
+    }
+
+    private static Set<Object> allParts(Object root) {
+        Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
+        TrialEncoding encoding = new TrialEncoding(ObjectTable.lookingOn());
+        Deque<Object> ahead = new ArrayDeque<>();
+        for (Object next = root; next != null; next = ahead.poll()) {
+            if (isOwn(next, root) && parts.add(next)) {
+                encoding.forEachHeld(next, ahead::add);
+                // The encoding of a new object stops at a lock or bean, which only a durable one may have.
+                UnsavedFields.of(next.getClass()).forEachInFinalField(next, ahead::add);
+            }
+        }
+        return parts;
+    }
+
+    /** Returns false for values, other durable objects, and a container's beans. */
+    private static boolean isOwn(Object object, Object root) {
+        return object == root
+                || !(InstanceLock.isDurable(object)
+                        || SaveableSerializer.isSupplied(object)
+                        || Serializers.isInline(object)
+                        || Serializers.of(object) instanceof RefusedSerializer);
     }
 }

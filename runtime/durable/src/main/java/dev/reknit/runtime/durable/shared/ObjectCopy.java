@@ -1,9 +1,10 @@
 package dev.reknit.runtime.durable.shared;
 
+import static dev.reknit.runtime.durable.shared.UnsavedFields.INDEPENDENT;
+
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.context.ObjectExtension;
@@ -41,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may read this copy. Changes need the object's lock.
  */
 final class ObjectCopy {
-    /** The classes whose unsaved fields do not depend on the state. */
-    private static final Set<Class<?>> INDEPENDENT = Set.of(Outbox.class);
-
     private static final long MIN_CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final SharedHome home;
@@ -56,7 +54,18 @@ final class ObjectCopy {
     private final AtomicLong confirmedRequests = new AtomicLong();
 
     private final AtomicLong changes = new AtomicLong();
-    private volatile boolean updating;
+    private final AtomicLong updates = new AtomicLong();
+
+    /** Whether a caller may be iterating over a collection of the state. */
+    private volatile boolean hasExposedCollection;
+
+    /** The last result of the running call that has a collection which its commit may add to the state. */
+    private @Nullable Object unsavedResult;
+
+    /** Whether the running call has rolled back changes, which a cache may still reflect. */
+    private boolean hasRolledBack;
+
+    private boolean wasReloaded;
 
     private volatile DurableObject durable;
     private volatile Image image;
@@ -111,12 +120,17 @@ final class ObjectCopy {
         assert isOpen(now);
     }
 
-    void endChanges() {
+    private void endChanges() {
         changes.incrementAndGet();
     }
 
+    /** As {@link #changes}, but counts only the changes by {@link #update}. */
+    long updates() {
+        return updates.get();
+    }
+
     boolean isUpdating() {
-        return updating;
+        return isOpen(updates.get());
     }
 
     /**
@@ -128,7 +142,7 @@ final class ObjectCopy {
         if (!version.isReadable()) {
             return false;
         }
-        updating = true;
+        updates.incrementAndGet();
         beginChanges();
         try (Environment.Binding here = home.environment().bind()) {
             UndoLog.apart(() -> {
@@ -141,7 +155,7 @@ final class ObjectCopy {
             return true;
         } finally {
             endChanges();
-            updating = false;
+            updates.incrementAndGet();
         }
     }
 
@@ -187,11 +201,18 @@ final class ObjectCopy {
                 && redo.commit().sections().get(0).object() == number) {
             durable.unsaved()
                     .foreign(INDEPENDENT)
-                    .apply(record.position(), redo.commit().sections().get(0));
+                    .apply(record.position(), redo.commit().sections().get(0), this::mayChangeInPlace);
         } else if (!(record instanceof JournalRecord.Declared declared && declared.object() == number)) {
             throw new StateReadException("Only a recovery can read the record at position " + record.position());
         }
         durable.store().index().read(record);
+    }
+
+    /** A reload leaves the old collection to a caller that iterates over it, unless a final field holds it. */
+    private boolean mayChangeInPlace(Object part) {
+        return !hasExposedCollection
+                || !ResultKinds.isCollection(part)
+                || constructed.keptParts().contains(part);
     }
 
     /**
@@ -257,6 +278,8 @@ final class ObjectCopy {
                 successor.recover(self);
             });
             pristine = !isSaved;
+            wasReloaded = true;
+            hasExposedCollection = false;
             wasSaved = isSaved;
             image = next;
             loading = null;
@@ -357,7 +380,7 @@ final class ObjectCopy {
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
-        if (!updating) {
+        if (!isUpdating()) {
             newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
         }
     }
@@ -373,6 +396,66 @@ final class ObjectCopy {
                 && unsaved.watchList()
                         .suspend(() -> unsaved.findChanges(isThorough, true)
                                 && unsaved.pending().mayHaveNewParts());
+    }
+
+    // ---- results and rollbacks
+
+    /** Notes the result of a getter, which cannot have made a copy. Needs no lock. */
+    void returnedByGetter(@Nullable Object result) {
+        if (!hasExposedCollection && ResultKinds.exposesCollection(result, any -> true)) {
+            hasExposedCollection = true;
+        }
+    }
+
+    void returnedByCall(Object result) {
+        if (!hasExposedCollection && ResultKinds.exposesCollection(result, any -> true)) {
+            noteIfPart(result);
+            unsavedResult = isOpen(changes()) ? result : null;
+        }
+    }
+
+    private void noteIfPart(@Nullable Object result) {
+        if (result != null
+                && ResultKinds.exposesCollection(result, durable.unsaved().table()::isKnown)) {
+            hasExposedCollection = true;
+        }
+    }
+
+    /** @param isIdle whether no method of the object is running, which could rely on its unsaved fields */
+    void rolledBack(boolean isIdle) {
+        hasRolledBack = true;
+        if (isIdle) {
+            boolean unused = resetCaches();
+        }
+    }
+
+    /** Ends the changes of a call, after its commit or rollback. */
+    void endCall() {
+        try {
+            noteIfPart(unsavedResult);
+            if (hasRolledBack && !hasEnded() && !image.isDiscarded() && !resetCaches()) {
+                image.discard();
+            }
+        } finally {
+            unsavedResult = null;
+            hasRolledBack = false;
+            endChanges();
+        }
+    }
+
+    /** Returns false if the object has to be reloaded instead. */
+    private boolean resetCaches() {
+        try {
+            return constructed.resetAfterRollback(
+                    durable.unsaved().foreign(INDEPENDENT).classes(), home::reportNotReset);
+        } catch (RuntimeException | VirtualMachineError unfinished) {
+            return false; // The rollback has to end. The reload reports a failure that persists.
+        }
+    }
+
+    /** Returns whether callers may hold parts that a reload has replaced. */
+    boolean wasReloaded() {
+        return wasReloaded;
     }
 
     // ---- requests by key

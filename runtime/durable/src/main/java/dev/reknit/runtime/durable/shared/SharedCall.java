@@ -1,14 +1,20 @@
 package dev.reknit.runtime.durable.shared;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Residence;
+import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,7 @@ final class SharedCall implements Residence.Completion {
 
     private final @Nullable AtomicUnit unit;
     private final List<Rows> stores = new ArrayList<>(1);
+    private boolean hasReloadedObject;
 
     /** An object and its condition at the time when the call locked it. */
     private record Locked(SharedObject object, Image image, long writes, boolean hadUnlogged, boolean hadPending) {}
@@ -69,6 +76,34 @@ final class SharedCall implements Residence.Completion {
             stores.add(known);
         }
         return known;
+    }
+
+    /** Rejects a change to a part that a reload has replaced, since no record would have it. */
+    @Override
+    public void beforeCommit(UndoLog log, int from) {
+        if (!hasReloadedObject) {
+            return;
+        }
+        for (Object part : WrittenObjects.since(log, from)) {
+            if (Keeper.isOrphan(part)
+                    && objects()
+                            .noneMatch(each -> each.copy().durable().unsaved().has(part))) {
+                Class<?> type =
+                        part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
+                throw new RefusedCallException("The call was rolled back: it has changed a " + type.getName()
+                        + " that is no longer a part of its object, because the object was reloaded from a shared store."
+                        + " Get the part again and repeat the call, or get it inside the method that changes it");
+            }
+        }
+    }
+
+    @Override
+    public void rolledBack(Predicate<Object> isIdle) {
+        objects().forEach(each -> each.copy().rolledBack(isIdle.test(each.object())));
+    }
+
+    private Stream<SharedObject> objects() {
+        return stores.stream().flatMap(each -> each.objects.stream()).map(Locked::object);
     }
 
     @Override
@@ -119,6 +154,7 @@ final class SharedCall implements Residence.Completion {
         /** Adds an object that is up to date with its locked row. */
         void add(SharedObject object, Version version, Image image) {
             transaction.add(version, image);
+            hasReloadedObject |= object.copy().wasReloaded();
             objects.add(new Locked(object, image, image.writes(), object.hasUnlogged(), object.hasPending()));
         }
 

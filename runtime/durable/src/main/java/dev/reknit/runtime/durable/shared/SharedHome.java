@@ -164,8 +164,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         DurableClass type = object.type();
         MovableClasses.guard(type.type());
         if (checkedForCaches.add(object.identity().name())) {
-            ConstructedState.neverReset(object.self())
-                    .forEach(field -> environment.publish(StoreCode.SHARED_FIELD_NOT_RESET.at(store, field)));
+            ConstructedState.reportNeverReset(object.self(), this::reportNotReset);
         }
         checkOpen(object.identity());
         Subject subject = new Subject(
@@ -200,6 +199,12 @@ public final class SharedHome extends StoreHome implements Viewed {
                             return Optional.<Identity>empty();
                         })
                         .orElse(null));
+    }
+
+    void reportNotReset(String field) {
+        if (monitoring.subjects().add(List.of(StoreCode.SHARED_FIELD_NOT_RESET, field))) {
+            environment.publish(StoreCode.SHARED_FIELD_NOT_RESET.at(store, field));
+        }
     }
 
     /** Opens the store of an image. Its checkpoints are written by the thread that has locked the row. */

@@ -20,6 +20,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Claim;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.UndoLog;
@@ -213,7 +214,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         rows = null;
         holder = null;
         reads.forgetSnapshot();
-        copy.endChanges();
+        copy.endCall();
         lock.unlock();
     }
 
@@ -289,7 +290,18 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public boolean isUsedByThisThread() {
-        return lock.isHeldByCurrentThread() || reads.isRunningOnThisThread();
+        return (lock.isHeldByCurrentThread() && !isBetweenCalls()) || reads.isRunningOnThisThread();
+    }
+
+    /** Returns whether only this thread's transaction holds the object, so that a getter's result may outlive it. */
+    private boolean isBetweenCalls() {
+        HeldLocks unit = HeldLocks.current();
+        return unit != null && isRetained() && unit.isBetweenCalls();
+    }
+
+    @Override
+    public void returned(Object result) {
+        copy.returnedByCall(result);
     }
 
     @Override

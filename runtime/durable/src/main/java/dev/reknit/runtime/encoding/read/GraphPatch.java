@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,14 +58,21 @@ public final class GraphPatch {
         return classes.declarations();
     }
 
+    /** Returns the classes of the saved objects that are saved field by field. */
+    public List<Class<?>> classes() {
+        return classes.withFields();
+    }
+
     /**
      * Applies one encoding to a graph that has no unsaved changes.
      *
      * @param records passes the records of the encoding to a sink, each in an array of its own
+     * @param mayChange tests, before any change, whether an existing object may be changed
      * @param changed receives each object that was changed or created
      * @throws StateReadException if the encoding cannot be applied in place
      */
-    public void apply(long rootNumber, Consumer<RecordSink> records, Consumer<Object> changed) {
+    public void apply(
+            long rootNumber, Consumer<RecordSink> records, Predicate<Object> mayChange, Consumer<Object> changed) {
         ObjectLoader loader = new ObjectLoader(types);
         loader.stored().classes().addAll(classes.all());
         ByteArrayOutputStream entries = new ByteArrayOutputStream();
@@ -79,7 +87,7 @@ public final class GraphPatch {
         if (!classes.allowPatches() || rootNumber != table.number(root)) {
             throw PatchEntries.declined("other classes or another root");
         }
-        new PatchEntries(this, table, loader, lock, changed).apply(entries.toByteArray());
+        new PatchEntries(this, table, loader, lock, changed).apply(entries.toByteArray(), mayChange);
     }
 
     /** Returns the saved object with a number; null if the graph has none. */

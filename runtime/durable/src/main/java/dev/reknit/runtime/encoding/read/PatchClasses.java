@@ -31,6 +31,7 @@ final class PatchClasses {
     private final StateTypes types;
     private final Set<Class<?>> independent;
     private final List<StoredClass> all = new ArrayList<>();
+    private final List<Class<?>> withFields = new ArrayList<>();
     private boolean allowPatches = true;
     private int declarations;
 
@@ -60,6 +61,12 @@ final class PatchClasses {
         }
     }
 
+    /** As {@link GraphPatch#classes}. */
+    List<Class<?>> withFields() {
+        List<StoredClass> unused = all();
+        return withFields;
+    }
+
     boolean allowPatches() {
         return allowPatches;
     }
@@ -86,6 +93,7 @@ final class PatchClasses {
                         || serializer instanceof LegacySerializer
                         || serializer instanceof UnknownSerializer);
         if (stored.descriptor.kind() != Kind.NAMED && Settling.hasSavedFields(serializer.type())) {
+            withFields.add(serializer.type());
             addFields(serializer);
         }
     }

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +102,7 @@ final class PatchEntries {
         return key;
     }
 
-    void apply(byte[] entries) {
+    void apply(byte[] entries, Predicate<Object> mayChange) {
         loader.record(RecordSink.OBJECTS, takeChanges(new ByteInput(entries, 0, entries.length)));
         int whole = slots.count();
         for (Change each : changes) {
@@ -110,11 +111,11 @@ final class PatchEntries {
             }
         }
         bind(whole);
+        checkChangeable(whole, mayChange);
 
         Object unused = ApplicationCode.run(() -> {
             for (int slot = 0; slot < whole; slot++) {
-                if (slots.number(slot) <= last
-                        && !stored.typeOf(slot).descriptor.isFixed()) {
+                if (isRefilled(slot)) {
                     loader.update(slot);
                 }
             }
@@ -129,6 +130,23 @@ final class PatchEntries {
     }
 
     // ---- before any object changes
+
+    private void checkChangeable(int whole, Predicate<Object> mayChange) {
+        boolean may = true;
+        for (Change each : changes) {
+            may &= mayChange.test(each.object);
+        }
+        for (int slot = 0; slot < whole; slot++) {
+            may &= !isRefilled(slot) || mayChange.test(live(slots.number(slot)));
+        }
+        if (!may) {
+            throw declined("changes of an object that is in use");
+        }
+    }
+
+    private boolean isRefilled(int slot) {
+        return slots.number(slot) <= last && !stored.typeOf(slot).descriptor.isFixed();
+    }
 
     /** Collects the {@link #changes}, and returns the remaining entries, which have whole objects. */
     private byte[] takeChanges(ByteInput in) {

@@ -1,0 +1,99 @@
+package dev.reknit.jdbc.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.jdbc.Customer;
+import dev.reknit.jdbc.TestDatabase;
+import dev.reknit.jdbc.WovenClasses;
+import java.util.function.IntSupplier;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transient caches follow one rule in an object and its parts, after a foreign change and after a rollback. */
+@Timeout(120)
+@Tag("integration")
+class SharedCachesTest {
+    private final DataSource database = TestDatabase.emptyInMemory();
+    private final SharedNode one = new SharedNode(database);
+    private final SharedNode other = new SharedNode(database);
+    private final Customer.Billed here = (Customer.Billed) one.customer(SharedNode.BILLED, "ann");
+    private final Customer.Billed there = (Customer.Billed) other.customer(SharedNode.BILLED, "ann");
+
+    @AfterEach
+    void close() {
+        one.close();
+        other.close();
+    }
+
+    private static void rollBack(Customer receiver, Runnable changes) {
+        assertThatThrownBy(() -> receiver.atomically(() -> {
+                    changes.run();
+                    throw new ArithmeticException();
+                }))
+                .isInstanceOf(ArithmeticException.class)
+                .hasNoSuppressedExceptions();
+    }
+
+    private void bookAndCache() {
+        here.book(500);
+        assertThat(here.totals()).containsOnly(510L);
+    }
+
+    @Test
+    void foreignChange_resetsEachCache() {
+        here.book(10);
+        assertThat(here.totals()).containsOnly(10L);
+        there.book(5);
+        assertThat(here.totals()).containsOnly(15L);
+    }
+
+    @Test
+    void rollback_resetsEachCache_andKeepsPartsAndEphemeralFields() {
+        here.book(10);
+        Object office = here.office();
+
+        rollBack(here, this::bookAndCache);
+
+        assertThat(here.totals()).containsOnly(10L);
+        assertThat(here.office()).isSameAs(office);
+        assertThat(here.attempts()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackOfANestedCall_resetsEachCacheWithinTheTransaction(boolean isSaved) {
+        if (isSaved) {
+            here.book(0);
+        }
+        one.customer(SharedNode.CUSTOMER, "bob").atomically(() -> {
+            here.book(10);
+            rollBack(here, this::bookAndCache);
+            assertThat(here.totals()).containsOnly(10L);
+        });
+        assertThat(there.totals()).containsOnly(10L);
+    }
+
+    @Test
+    void rollback_hasAfterRecoveryRebuildItsIndex() {
+        Customer indexed = one.customer(WovenClasses.load("IndexedCustomer"), "ann");
+        indexed.move(indexed.home(), "Hull");
+
+        rollBack(indexed, () -> indexed.move(indexed.home(), "Ely"));
+
+        assertThat(((IntSupplier) indexed).getAsInt()).isEqualTo(1);
+    }
+
+    @Test
+    void mutableObjectInATransientFieldOfAPart_isNamedOnceAtTheStart() {
+        assertThat(one.warnings()).singleElement().asString().contains("SHARED_FIELD_NOT_RESET", "Ledger.notes");
+        here.book(10);
+        rollBack(here, this::bookAndCache);
+        assertThat(one.warnings()).hasSize(1);
+    }
+}

@@ -1,0 +1,134 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
+import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
+import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
+import dev.reknit.runtime.encoding.jdk.Views;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.InstanceLock;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.BaseStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Classifies the objects that the methods of a shared object return. */
+final class ResultKinds {
+    private static final ClassValue<Boolean> HAS_EQUALS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+            } catch (NoSuchMethodException impossible) {
+                throw new AssertionError(impossible);
+            }
+        }
+    };
+
+    private static final Set<Class<?>> EMPTY = Set.of(
+            Collections.emptyList().getClass(),
+            Collections.emptySet().getClass(),
+            Collections.emptyMap().getClass());
+
+    private ResultKinds() {}
+
+    /**
+     * Returns whether an object from a second instance can stand for that of the live one: nothing in it can change,
+     * and it is not compared by identity. Both instances refer to the same other durable objects.
+     */
+    static boolean isValue(@Nullable Object result, Object instance) {
+        return !anyWithin(result, ResultKinds::isImmutableHolder, each -> each == instance || !isSimpleValue(each));
+    }
+
+    private static boolean isSimpleValue(Object object) {
+        return InstanceLock.isDurable(object)
+                || (CopyRules.isStable(object) && (HAS_EQUALS.get(object.getClass()) || Serializers.isInline(object)));
+    }
+
+    /**
+     * Returns whether a result may let its caller iterate over a collection of the state.
+     *
+     * @param isPart tests whether a collection that has its own elements is in the state, rather than a copy
+     */
+    static boolean exposesCollection(@Nullable Object result, Predicate<Object> isPart) {
+        return anyWithin(result, ResultKinds::isWrapper, each -> {
+            if (!isCollection(each)) {
+                return each instanceof Iterator || each instanceof BaseStream;
+            }
+            Serializer serializer = Serializers.of(each);
+            if (serializer instanceof Views view) {
+                return exposesCollection(view.shown(each), isPart);
+            }
+            boolean hasOwnElements =
+                    serializer instanceof ElementsSerializer || serializer instanceof EntriesSerializer;
+            return hasOwnElements ? isPart.test(each) : !isImmutableHolder(each);
+        });
+    }
+
+    static boolean isCollection(Object object) {
+        return object instanceof Collection || object instanceof Map;
+    }
+
+    private static boolean isWrapper(Object object) {
+        return object instanceof Optional
+                || (object instanceof Record && !(Serializers.of(object) instanceof RefusedSerializer));
+    }
+
+    /** Returns whether an object always has the same {@link #contents}. */
+    static boolean isImmutableHolder(Object object) {
+        if (!isCollection(object)) {
+            return isWrapper(object);
+        }
+        Serializer serializer = Serializers.of(object);
+        return serializer instanceof ImmutableCollectionSerializers
+                ? !serializer.descriptor().name().equals(Descriptor.AS_LIST)
+                : EMPTY.contains(object.getClass());
+    }
+
+    /** Passes the contents of an immutable holder, except nulls, to a consumer. */
+    static void contents(Object holder, Consumer<Object> to) {
+        Stream<?> all;
+        if (holder instanceof Record) {
+            all = Instances.fieldsOf(holder.getClass()).stream().map(each -> Instances.get(each, holder));
+        } else if (holder instanceof Map<?, ?> map) {
+            all = Stream.concat(map.keySet().stream(), map.values().stream());
+        } else {
+            all = holder instanceof Optional<?> optional ? optional.stream() : ((Collection<?>) holder).stream();
+        }
+        all.filter(Objects::nonNull).forEach(to);
+    }
+
+    /** Opens the holders that a result consists of, and tests the other objects. */
+    private static boolean anyWithin(@Nullable Object result, Predicate<Object> isHolder, Predicate<Object> test) {
+        if (result == null || !isHolder.test(result)) {
+            return result != null && test.test(result);
+        }
+        Set<Object> opened = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<Object> ahead = new ArrayDeque<>();
+        for (Object next = result; next != null; next = ahead.poll()) {
+            if (!isHolder.test(next)) {
+                if (test.test(next)) {
+                    return true;
+                }
+            } else if (opened.add(next)) {
+                contents(next, ahead::add);
+            }
+        }
+        return false;
+    }
+}

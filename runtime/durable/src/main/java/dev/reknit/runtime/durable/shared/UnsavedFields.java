@@ -1,0 +1,144 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.durable.Outbox;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.read.ObjectLoader;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.FieldRole;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The fields of one class that are not state, and so may cache a value that is derived from it. Thread-safe. */
+final class UnsavedFields {
+    /** The classes whose unsaved fields do not depend on the state. */
+    static final Set<Class<?>> INDEPENDENT = Set.of(Outbox.class);
+
+    private static final ClassValue<UnsavedFields> ALL = new ClassValue<>() {
+        @Override
+        protected UnsavedFields computeValue(Class<?> type) {
+            return new UnsavedFields(type);
+        }
+    };
+
+    private final Class<?> type;
+    private final List<Field> resettable = new ArrayList<>();
+
+    /** The transient fields that are not declared {@code @Ephemeral}. */
+    private final List<Field> reportable = new ArrayList<>();
+
+    private final List<Field> savedFinals = new ArrayList<>();
+
+    /** An instance as recovery creates it; null until it is needed. */
+    private volatile @Nullable Object prototype;
+
+    private UnsavedFields(Class<?> type) {
+        this.type = type;
+        for (Class<?> each = GeneratedClasses.bean(type); Settling.hasSavedFields(each); each = each.getSuperclass()) {
+            Instances.fieldsOf(each).forEach(this::add);
+        }
+    }
+
+    private void add(Field field) {
+        boolean isFinal = Modifier.isFinal(field.getModifiers());
+        FieldRole role = CapturableTypes.role(field, GeneratedClasses.bean(type));
+        if (role.isSaved()) {
+            if (isFinal) {
+                savedFinals.add(field);
+            }
+        } else if (role.isLeftToApplication()
+                && !role.isRolledBack()
+                && !field.isSynthetic()
+                && !INDEPENDENT.contains(type)) {
+            if (!isFinal) {
+                resettable.add(field);
+            }
+            if (mayBeCache(field)) {
+                reportable.add(field);
+            }
+        }
+    }
+
+    static UnsavedFields of(Class<?> type) {
+        return ALL.get(type);
+    }
+
+    /** Returns false if an unsaved field is declared to hold something else, such as a service or a counter. */
+    static boolean mayBeCache(Field field) {
+        return DeclaredField.role(field) == FieldRole.TRANSIENT;
+    }
+
+    boolean mayHaveCache() {
+        return !reportable.isEmpty();
+    }
+
+    /** Returns the unsaved fields that are not final. */
+    List<Field> resettable() {
+        return resettable;
+    }
+
+    /** Passes the objects in the saved final fields to a consumer. A reload keeps them, with their caches. */
+    void forEachInFinalField(Object holder, Consumer<Object> to) {
+        for (Field each : savedFinals) {
+            Object value = Instances.get(each, holder);
+            if (value != null) {
+                to.accept(value);
+            }
+        }
+    }
+
+    /**
+     * Resets a part whose constructed values are unknown to those that recovery gives a new part. A field with an
+     * initializer such as {@code new ArrayList<>()} keeps its object, which may hold listeners.
+     */
+    void resetAsRecovered(Object part, StateTypes types, Predicate<Field> selected) {
+        for (Field each : resettable) {
+            Object initial = Instances.get(each, prototype(types));
+            if (selected.test(each) && ResultKinds.isValue(initial, part)) {
+                Instances.set(each, part, initial);
+            }
+        }
+    }
+
+    /** Recovers an instance from zero bytes, which stand for null, 0 and false in its final fields. */
+    private Object prototype(StateTypes types) {
+        Object known = prototype;
+        if (known == null) {
+            Serializer serializer = Serializers.of(type);
+            byte[] zeros = new byte[Double.BYTES * serializer.descriptor().finals()];
+            StateReader reader = new StateReader(new ObjectLoader(types));
+            reader.enter(zeros, 0, zeros.length, -1);
+            known = serializer.make(reader);
+            prototype = known;
+        }
+        return known;
+    }
+
+    /**
+     * Names the transient fields of a new or reset object that hold a mutable object. Each may be a cache, which would
+     * become stale, or a list of listeners, which must stay.
+     *
+     * @param parts objects of the state, which are never stale
+     */
+    void reportMutable(Object holder, Set<Object> parts, Consumer<String> to) {
+        for (Field each : reportable) {
+            Object value = Instances.get(each, holder);
+            if (!CopyRules.isStable(value) && !ResultKinds.isValue(value, holder) && !parts.contains(value)) {
+                to.accept(each.getDeclaringClass().getName() + '.' + each.getName());
+            }
+        }
+    }
+}
