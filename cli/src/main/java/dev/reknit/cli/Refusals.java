@@ -26,13 +26,11 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
         boolean writes = command.getCommand() instanceof RepairCommand || command.getCommand() instanceof CopyCommand;
-        report(failure, writes, parsed.originalArgs(), command.getErr());
+        report(FailureText.of(failure, writes), failure, parsed.originalArgs(), command.getErr());
         return ExitCode.CANNOT;
     }
 
-    /** @param writes whether the command needs to write */
-    static void report(Throwable failure, boolean writes, List<String> arguments, PrintWriter err) {
-        String text = FailureText.of(failure, writes);
+    static void report(String text, Throwable failure, List<String> arguments, PrintWriter err) {
         err.println(arguments.contains(JSON) ? asJson(text, ExitCode.CANNOT) : "reknit: " + text);
         if (arguments.contains(VERBOSE)) {
             failure.printStackTrace(err);

@@ -147,7 +147,8 @@ public final class Reknit {
     /** Ends the JVM as a crash would, since a shutdown hook may wait for a thread that has failed. */
     private static synchronized void abort(Throwable failure, String[] arguments) {
         try {
-            Refusals.report(failure, false, List.of(arguments), Encoding.writer(System.err));
+            Refusals.report(
+                    FailureText.ofUnexpected(failure), failure, List.of(arguments), Encoding.writer(System.err));
         } catch (OutOfMemoryError stillFull) {
             System.err.write(NO_MEMORY, 0, NO_MEMORY.length);
         } finally {

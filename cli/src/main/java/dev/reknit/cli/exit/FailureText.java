@@ -25,11 +25,8 @@ public final class FailureText {
      *
      * @param writes whether the command needs to write
      */
-    public static String of(Throwable failure, boolean writes) {
-        // A database driver or the writer of a store wraps the error.
-        if (Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .anyMatch(OutOfMemoryError.class::isInstance)) {
+    public static String of(Exception failure, boolean writes) {
+        if (isOutOfMemory(failure)) {
             return NO_MEMORY;
         }
         if (failure instanceof UncheckedIOException unchecked) {
@@ -50,8 +47,18 @@ public final class FailureText {
         if (failure instanceof NoSuchFileException gone) {
             return gone.getFile() + " disappeared while it was being read. Try again.";
         }
-        return failure instanceof IOException
-                ? "Cannot read it: " + failure.getMessage() + "."
-                : "Internal error; run with --verbose for details: " + failure;
+        return failure instanceof IOException ? "Cannot read it: " + failure.getMessage() + "." : ofUnexpected(failure);
+    }
+
+    /** Returns the message for a failure that no command expects, such as an {@link Error}. */
+    public static String ofUnexpected(Throwable failure) {
+        return isOutOfMemory(failure) ? NO_MEMORY : "Internal error; run with --verbose for details: " + failure;
+    }
+
+    /** A database driver or the writer of a store wraps the error. */
+    private static boolean isOutOfMemory(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(OutOfMemoryError.class::isInstance);
     }
 }
