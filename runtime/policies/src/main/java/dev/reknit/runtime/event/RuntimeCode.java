@@ -36,6 +36,12 @@ public enum RuntimeCode implements Condition {
             "ratelimit", ERROR, "back end of shared rate limits is down, onOutage applies", "failure", ""),
     RATE_LIMIT_STORE_RECOVERED("ratelimit", INFO, "back end of shared rate limits has recovered", "", ""),
     RATE_LIMIT_CLEANUP_FAILED("ratelimit", WARN, "idle rate limit buckets not deleted", "table sqlState", ""),
+    RATE_LIMIT_NESTED(
+            "ratelimit",
+            WARN,
+            "call rejected halfway, an inner call shares its rate limit",
+            "at",
+            "put the rate limit on the inner method only"),
     CLASSIFIER_FAILED("plan", WARN, "classifier or predicate threw, outcome not classified", "at failure", ""),
     RESULT_NOT_READABLE(
             "plan",

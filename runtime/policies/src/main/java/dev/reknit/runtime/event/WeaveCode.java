@@ -7,7 +7,7 @@ public enum WeaveCode implements Condition {
     ATTRIBUTE_INEFFECTIVE("annotation attribute is ineffective"),
     ATTRIBUTE_UNIT_WITHOUT_VALUE("time unit applies to a default value"),
     ATTRIBUTE_VALUE_AMBIGUOUS("configured attribute value is ambiguous"),
-    IDEMPOTENCY_UNDECLARED("idempotency of an HTTP call is not declared"),
+    IDEMPOTENCY_UNDECLARED("idempotency of a remote call is not declared"),
     REPEAT_MAY_BE_WITHHELD("repeated method calls one that may stop its repetition"),
     METHOD_DEFERS_WORK("method defers work beyond its annotations"),
     METHOD_CALLER_SENSITIVE("woven method sees its own class as its caller"),

@@ -16,6 +16,7 @@ import dev.reknit.runtime.RateLimitStore;
 import dev.reknit.runtime.RateLimitStores;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RateLimitMeters;
@@ -43,6 +44,7 @@ final class RateLimitPolicy implements Policy {
     private final RateLimitState state;
     private final RateLimitBean bean;
     private final RateLimitMeters meters;
+    private final LatestRejection latestRejection;
 
     RateLimitPolicy(RateLimit limit, PlanContext context) {
         this.limit = limit;
@@ -59,6 +61,8 @@ final class RateLimitPolicy implements Policy {
                 ? scope.state(KeyedLimiters.class, () -> new KeyedLimiters(settings, environment.clock()))
                 : scope.state(RateLimiter.class, () -> new RateLimiter(settings, environment.clock()));
         bean = scope.state(RateLimitBean.class, () -> new RateLimitBean(state));
+        latestRejection =
+                context.stateOrElse(limit.scope(), limit.name().strip(), LatestRejection.class, new LatestRejection());
         meters = new RateLimitMeters(context.meters());
     }
 
@@ -162,9 +166,12 @@ final class RateLimitPolicy implements Policy {
         return (int) permits;
     }
 
-    /** Pauses the limit if the outcome of an attempt asks for a delay. */
+    /** Reports a rejected inner call, and pauses the limit if the outcome of an attempt asks for a delay. */
     void ended(Run run) {
         Throwable failure = run.failure();
+        if (failure != null && latestRejection.isFirstFoundIn(failure)) {
+            run.publish(RuntimeCode.RATE_LIMIT_NESTED.with(site));
+        }
         // Do not pause for a rejection by another local rate limit, because the callee did not request that delay.
         if (!pauses || (failure != null && FailureMatcher.isCausedBy(failure, RateLimitException.class))) {
             return;
@@ -234,6 +241,7 @@ final class RateLimitPolicy implements Policy {
         RateLimitException rejection = new RateLimitException(
                 scope + ": " + reason + "; call again in " + Nanos.text(waitNanos) + remedy,
                 Duration.ofNanos(waitNanos));
+        latestRejection.set(rejection);
         if (environment.wants(Event.CallRejected.class)) {
             environment.publish(new Event.CallRejected(site, name(), reason), rejection);
         }
