@@ -13,6 +13,8 @@ import java.lang.annotation.Target;
  *
  * <p>On a {@code transient} field, it declares that a recovery may leave the field unset, so that neither the build nor
  * verification reports that.
+ *
+ * <p>A value that was saved before the field became ephemeral is dropped by the next commit or checkpoint.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,6 +17,8 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
+ * <p>The class may be in any module of the project, and no field has to declare it.
+ *
  * <p>A field that moves to a superclass or subclass needs no annotation. If several classes of the hierarchy have a field
  * of that name, qualify the former name with the class, as in {@code "com.acme.Book.price"}.
  *

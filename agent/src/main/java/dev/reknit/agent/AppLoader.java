@@ -104,7 +104,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         }
         Origin found = Origin.in(from, name);
         if (!all.options().covers(name)) {
-            return found.isJar() ? Origin.DEPENDENCY : Origin.MODULE;
+            return found.isJar() ? Origin.DEPENDENCY : Origin.EXCLUDED;
         }
         if (all.options().isState(name)) {
             return Origin.OWN;
@@ -139,6 +139,11 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
             bundles = known;
         }
         return known;
+    }
+
+    @Override
+    public boolean selectsByPackage() {
+        return all.options().state().isEmpty();
     }
 
     @Override

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param log where events go
  * @param include patterns of class names; empty for all
  * @param exclude patterns of class names that are not woven, even if they are included
- * @param state patterns of the classes that belong to the application, in whatever jar or folder they are
+ * @param state patterns of the classes that belong to the application, in whatever jar or folder they are; if empty, the
+ *     deprecated package rule selects them
  * @param rules rule files, which precede those that the agent finds by itself
  * @param tracking whether classes record the changes of checkpointed calls in the undo log
  * @param report the file for the weave report, which is written at exit; null for none
@@ -86,7 +87,7 @@ record Options(
             }
         }
         for (ClassNamePattern each : state) {
-            if (!each.isUsed()) {
+            if (!each.isUsed() && !each.toString().equals("none")) {
                 found.add("state=".concat(each.toString()));
             }
         }

@@ -78,6 +78,7 @@ final class Outcome {
                 || code == WeaveCode.IDEMPOTENCY_UNDECLARED
                 || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
                 || code == WeaveCode.STATE_CLASS_UNWOVEN
+                || code == WeaveCode.STATE_BY_PACKAGE
                 || isAboutSavedState(problem, of)) {
             String reason = code == null
                     ? problem.line()

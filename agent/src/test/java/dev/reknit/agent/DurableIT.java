@@ -51,7 +51,7 @@ class DurableIT {
 
         assertThat(result.exit()).isNotZero();
         assertThat(result.errors())
-                .contains("com.acme.Shelf.put(Item) was not called, since its changes would not be saved")
+                .contains("com.acme.Shelf was not constructed, since its state would not be recovered")
                 .contains("not possible in a loaded class: its objects would need members that it does not have; start"
                         + " the program with -javaagent, before other agents, or weave it at build time");
         assertThat(folder.resolve("store")).doesNotExist();
@@ -70,7 +70,7 @@ class DurableIT {
         assertThat(result.errors())
                 .contains("objects of the class cannot be saved, because tracking is switched off, and saving"
                         + " depends on it; switch it on")
-                .contains("com.acme.Shelf.put(Item) was not called, since its changes would not be saved");
+                .contains("com.acme.Shelf was not constructed, since its state would not be recovered");
         assertThat(folder.resolve("store")).doesNotExist();
     }
 

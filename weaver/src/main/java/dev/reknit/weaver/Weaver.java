@@ -1,6 +1,5 @@
 package dev.reknit.weaver;
 
-import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.loaded.LoadedRefusals;
 import dev.reknit.weaver.loaded.LoadedRewriter;
@@ -186,9 +185,16 @@ public final class Weaver {
         if (plan.durable() != null && nest != null) {
             Reflection.warning(plan.type(), nest).ifPresent(problems::add);
         }
+        Problem assumed = ownership == null || nest == null ? null : ownership.assumed(plan.type());
+        if (assumed != null) {
+            problems.add(assumed);
+        }
         if (hints && ownership != null && (nest != null || Application.isWovenAsState(plan.type()))) {
             boolean isOwner = plan.durable() != null || plan.methods().stream().anyMatch(MethodPlan::hasState);
-            report = report.withRoles(ownership.roles(plan.type(), isOwner));
+            report = report.withRoles(ownership.roles(
+                    plan.type(),
+                    isOwner,
+                    plan.durable() == null && plan.methods().stream().noneMatch(MethodPlan::isAtomic)));
         }
         return report.withProblems(problems);
     }
@@ -215,7 +221,7 @@ public final class Weaver {
                                 null,
                                 null,
                                 each.why(),
-                                WeaveCode.STATE_CLASS_UNWOVEN)
+                                each.code())
                         : Problem.at(plan.type().binaryName(), each.severity(), each.why()))
                 .toList();
     }
@@ -223,7 +229,7 @@ public final class Weaver {
     /** Returns the feasible part of a plan: durability is removed, with an error, if the objects cannot be saved. */
     ClassPlan possible(ClassPlan plan, @Nullable TrackedNest nest) {
         if (plan.durable() == null || (nest != null && nest.saves(plan.type().name()))) {
-            return plan;
+            return Durability.refusingConstruction(plan);
         }
         String why = ownership == null
                 ? "tracking is switched off, and saving depends on it; switch it on"

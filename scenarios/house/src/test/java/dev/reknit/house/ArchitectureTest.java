@@ -390,14 +390,15 @@ class ArchitectureTest {
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state.wrappers", Set.of());
-        arrows.put("state", Set.of("", "event", "state.wrappers", "time"));
+        arrows.put("state.fields", Set.of(""));
+        arrows.put("state", Set.of("", "event", "state.fields", "state.wrappers", "time"));
         arrows.put("state.collections", Set.of("state", "state.wrappers"));
         arrows.put("state.marked.bytebuddy", Set.of("state"));
         arrows.put("state.tracked.bytebuddy", Set.of("state"));
         arrows.put("store", Set.of("", "config", "event", "lock", "time"));
         arrows.put("store.internal", Set.of("", "event", "store"));
         arrows.put("backup", Set.of("", "event", "store", "store.internal", "time"));
-        arrows.put("encoding", Set.of("", "event", "state", "state.collections"));
+        arrows.put("encoding", Set.of("", "event", "state", "state.collections", "state.fields"));
         arrows.put("quorum", Set.of("", "config", "event", "lock", "metrics", "store", "time"));
         arrows.put("shipping", Set.of("", "event", "lock", "metrics", "quorum", "store", "store.internal", "time"));
         arrows.put("journal", Set.of("", "encoding", "state", "state.collections", "store"));
@@ -419,6 +420,7 @@ class ArchitectureTest {
                         "shipping",
                         "state",
                         "state.collections",
+                        "state.fields",
                         "store",
                         "store.internal",
                         "time",

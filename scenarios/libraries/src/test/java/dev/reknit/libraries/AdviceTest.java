@@ -53,7 +53,7 @@ class AdviceTest {
             new Case(
                     "Failure",
                     COUNT + "Throwable last;",
-                    "ERROR|Failure.last is a java.lang.Throwable|keep its data in supported types",
+                    "WARNING|Failure.last is a java.lang.Throwable|keep its data in supported types",
                     "String last = \"\"; Object show() { return last; } @Journaled void step() { last += new Exception(\"x\").getMessage(); }",
                     "xx"),
             new Case(

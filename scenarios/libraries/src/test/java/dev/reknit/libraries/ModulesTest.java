@@ -464,7 +464,7 @@ class ModulesTest {
     void transientFieldsThatRollbackRestores_areReportedUntilTheModuleIsState(Way way) throws Exception {
         String order = ORDER.replace("private boolean paid;", "private transient boolean paid;");
         String till = """
-                package com.acme.app;
+                package org.tills;
                 public class Till {
                     final com.acme.domain.Order order = new com.acme.domain.Order(1);
                     @Checkpointed void pay() { order.pay(); throw new ArithmeticException(); }
@@ -475,7 +475,7 @@ class ModulesTest {
                 }""";
 
         Project unwoven = new Project(way, folder).module(order).module(till);
-        assertThat(unwoven.run("com.acme.app.Till")).containsExactly("false [1 of 1]");
+        assertThat(unwoven.run("org.tills.Till")).containsExactly("false [1 of 1]");
         assertThat(way == BUILD ? unwoven.problems() : unwoven.log().lines().toList())
                 .filteredOn(each -> each.contains("WARN"))
                 .singleElement()
@@ -484,12 +484,12 @@ class ModulesTest {
                         "transient fields are state (paid)",
                         way == BUILD ? "state = true" : "state=com.acme.domain.Order");
         Project advised = new Project(way, folder).module(true, order).module(till);
-        assertThat(advised.run("com.acme.app.Till")).containsExactly("true [1 of 1]");
+        assertThat(advised.run("org.tills.Till")).containsExactly("true [1 of 1]");
         assertThat(advised.problems() + advised.log()).doesNotContain("WARN");
         if (way == AGENT) {
             assertThat(unwoven.log()).contains("exclude=com.acme.domain.Order");
             assertThat(unwoven.options("-Dreknit.agent.exclude=com.acme.domain.Order")
-                            .run("com.acme.app.Till"))
+                            .run("org.tills.Till"))
                     .containsExactly("false [1 of 1]");
             assertThat(unwoven.log()).doesNotContain("WARN");
         }

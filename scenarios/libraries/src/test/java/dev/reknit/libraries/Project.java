@@ -25,6 +25,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.springframework.boot.loader.tools.Library;
+import org.springframework.boot.loader.tools.LibraryScope;
+import org.springframework.boot.loader.tools.Repackager;
 
 /**
  * A project of modules, each of which is compiled, woven one way, and packed into a jar. Projects in the same folder
@@ -32,7 +35,7 @@ import javax.tools.ToolProvider;
  */
 final class Project {
     private static final Pattern HEAD =
-            Pattern.compile("(?s)package ([\\w.]+);(.*?(?:^|\\s)(?:class|interface) (\\w+) [{ie<].*)");
+            Pattern.compile("(?s)package ([\\w.]+);(.*?(?:^|\\s)(?:class|interface|record) (\\w+) [{ie<(].*)");
     private static final String CODECS = "META-INF/services/dev.reknit.runtime.encoding.StateCodec";
     private static final String IMPORTS = "import dev.reknit.*; import java.util.*; import java.util.concurrent.*;"
             + " import java.util.concurrent.atomic.*;";
@@ -51,6 +54,9 @@ final class Project {
     private String codecs = "";
     private String log = "";
     private boolean isVerified = true;
+    private boolean isByPackage;
+    private boolean isBootJar;
+    private String report = "";
 
     Project(Way way, Path folder) throws IOException {
         this.way = way;
@@ -67,6 +73,23 @@ final class Project {
     Project options(String... more) {
         options.addAll(List.of(more));
         return this;
+    }
+
+    /** Gives the agent no option {@code state} unless a module declares it, so that the package rule applies. */
+    Project byPackage() {
+        isByPackage = true;
+        return this;
+    }
+
+    /** Runs the last module as a Spring Boot jar that nests the others. The agent supplies the runtime. */
+    Project asBootJar() {
+        isBootJar = true;
+        return this;
+    }
+
+    /** Returns the weave reports of the builds. */
+    String report() {
+        return report;
     }
 
     /** Runs without verification, as in production. */
@@ -126,6 +149,7 @@ final class Project {
         woven.report()
                 .classes()
                 .forEach(type -> type.problems().forEach(each -> problems.add(each.severity() + " " + each.line())));
+        report += woven.report().text();
         return woven.rewritten();
     }
 
@@ -140,6 +164,19 @@ final class Project {
         return jar;
     }
 
+    private Path bootJar(String main) throws IOException {
+        Path jar = folder.resolve("boot.jar");
+        Repackager repackager = new Repackager(modules.get(modules.size() - 1).toFile());
+        repackager.setMainClass(main);
+        repackager.repackage(jar.toFile(), to -> {
+            for (int i = 0; i < modules.size() - 1; i++) {
+                to.library(new Library(
+                        i + ".jar", modules.get(i).toFile(), LibraryScope.COMPILE, null, false, false, true));
+            }
+        });
+        return jar;
+    }
+
     private List<Path> classPath() {
         return Stream.concat(modules.stream(), LIBRARIES.stream()).toList();
     }
@@ -148,9 +185,11 @@ final class Project {
         return paths.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** Returns the errors and warnings of the builds. */
+    /** Returns the errors and warnings of the builds, except the general advice to set {@code state}. */
     List<String> problems() {
-        return problems;
+        return problems.stream()
+                .filter(each -> !each.contains("has mutable state of another module"))
+                .toList();
     }
 
     /** Returns the stderr of the last run. */
@@ -167,18 +206,19 @@ final class Project {
 
     /** As {@link #run}, for a program that may log errors. */
     List<String> runDespiteErrors(String main, String... arguments) throws IOException, InterruptedException {
-        ChildJvm jvm = ChildJvm.java().classPath(join(classPath()));
+        ChildJvm jvm = ChildJvm.java().classPath(join(isBootJar ? List.of(bootJar(main)) : classPath()));
         options.forEach(jvm::options);
         if (isVerified) {
             jvm.options("-Dreknit/verify=strict");
         }
         if (way == Way.AGENT) {
-            jvm.options(
-                    "-javaagent:" + System.getProperty("reknit.libraries.agent") + "=" + String.join(",", declared));
+            jvm.options("-javaagent:" + System.getProperty("reknit.libraries.agent") + "="
+                    + (declared.isEmpty() && !isByPackage ? "state=none" : String.join(",", declared)));
         }
         Path out = folder.resolve("out.txt");
         Path err = folder.resolve("err.txt");
-        Process process = jvm.main(main, List.of(arguments))
+        Process process = jvm.main(
+                        isBootJar ? "org.springframework.boot.loader.launch.JarLauncher" : main, List.of(arguments))
                 .directory(folder.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())

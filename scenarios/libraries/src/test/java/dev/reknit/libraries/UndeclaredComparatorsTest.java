@@ -168,11 +168,9 @@ class UndeclaredComparatorsTest {
         Project former = new Project(way, folder).module(shop.formatted(before));
         assertThat(former.run(MAIN, "a")).containsExactly("[a]");
 
-        assertThat(new Project(way, folder).module(shop.formatted(after)).runDespiteErrors(MAIN, "b"))
-                .singleElement()
-                .asString()
-                .contains("com.acme.Shop.index", "Restore the field");
-        assertThat(former.run(MAIN, "b")).containsExactly("[b, a]");
+        assertThat(new Project(way, folder).module(shop.formatted(after)).run(MAIN, "b"))
+                .containsExactly("[b, a]");
+        assertThat(former.run(MAIN, "c")).containsExactly("[c, b, a]");
     }
 
     @ParameterizedTest

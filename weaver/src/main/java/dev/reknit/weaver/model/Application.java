@@ -1,19 +1,39 @@
 package dev.reknit.weaver.model;
 
 import dev.reknit.runtime.encoding.types.LibraryTypes;
+import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.model.Origin.Kind;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The application of a class, as opposed to its libraries. It is defined by where the classes come from, and never by
- * their names.
+ * The application of a class, as opposed to its libraries. It is defined by where the classes come from.
  *
  * @param home the origin of the class
+ * @param prefix selects further classes by the {@link PackageRule}; null if that rule does not apply
  */
-public record Application(ClassIndex index, Origin home) {
+public record Application(
+        ClassIndex index, Origin home, @Nullable String prefix) {
 
     /** Returns the application of the class with this internal name. */
     public static Application of(ClassIndex index, String type) {
-        return new Application(index, index.origin(type));
+        return new Application(
+                index,
+                index.origin(type),
+                index.selectsByPackage() ? PackageRule.prefixOf(type.replace('/', '.')) : null);
+    }
+
+    /** Returns whether the package rule counts a class as this application's. */
+    public boolean hasByPackage(String type) {
+        return prefix != null
+                && PackageRule.selects(prefix, type.replace('/', '.'))
+                && !type.startsWith("dev/reknit/")
+                && !isKnownLibrary(type)
+                && !index.origin(type).isOutOfReach();
+    }
+
+    /** Returns whether the package rule has a class woven, as if it were in the application's jar. */
+    public boolean weavesByPackage(ClassModel type) {
+        return hasByPackage(type.name()) && !type.isWoven() && !needsForm(type);
     }
 
     /**
@@ -30,7 +50,7 @@ public record Application(ClassIndex index, Origin home) {
         }
         return switch (origin.kind()) {
             case OWN, MODULE, FOLDER -> true;
-            case JAR, BUNDLE -> (origin.equals(home) && !isKnownLibrary(type)) || isWoven(type);
+            case JAR, BUNDLE -> (origin.equals(home) && !isKnownLibrary(type)) || hasByPackage(type) || isWoven(type);
             case DEPENDENCY -> isWoven(type);
         };
     }
@@ -43,6 +63,7 @@ public record Application(ClassIndex index, Origin home) {
         Origin origin = index.origin(type.name());
         return isWovenAsState(type)
                 || origin.kind() == Kind.OWN
+                || weavesByPackage(type)
                 || (origin.equals(home) && !origin.isOutOfReach() && !(origin.isJar() && needsForm(type)));
     }
 

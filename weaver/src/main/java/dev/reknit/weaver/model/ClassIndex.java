@@ -60,6 +60,11 @@ public final class ClassIndex {
         default Origin origin(String name) {
             return Origin.OWN;
         }
+
+        /** Returns whether the deprecated package rule selects classes of other jars and folders. */
+        default boolean selectsByPackage() {
+            return false;
+        }
     }
 
     /** The class files that a class loader can see. */
@@ -133,6 +138,10 @@ public final class ClassIndex {
             origins.put(name, found);
         }
         return found;
+    }
+
+    boolean selectsByPackage() {
+        return files.selectsByPackage();
     }
 
     /** Returns a class followed by its superclasses, up to the first that is missing or belongs to the platform. */

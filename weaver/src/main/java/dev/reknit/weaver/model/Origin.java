@@ -11,8 +11,11 @@ public record Origin(Kind kind, String location) {
     /** The origin of the classes that a build weaves, and of those that the agent's option {@code state} selects. */
     public static final Origin OWN = new Origin(Kind.OWN, "");
 
-    /** The origin of the project's classes that are not woven here: those of other modules, and excluded ones. */
+    /** The origin of the classes of the project's other modules. */
     public static final Origin MODULE = new Origin(Kind.MODULE, "");
+
+    /** The origin of the project's classes that are excluded from weaving. */
+    public static final Origin EXCLUDED = new Origin(Kind.MODULE, "excluded");
 
     /** The origin of all other classes that cannot be woven here. */
     public static final Origin DEPENDENCY = new Origin(Kind.DEPENDENCY, "");

@@ -61,7 +61,7 @@ final class ClassPath implements Closeable {
             public Origin origin(String name) {
                 String file = name + CLASS;
                 if (own.containsKey(file)) {
-                    return filter.matches(file) ? Origin.OWN : Origin.MODULE;
+                    return filter.matches(file) ? Origin.OWN : Origin.EXCLUDED;
                 }
                 return project.stream().anyMatch(each -> contains(each, file)) ? Origin.MODULE : Origin.DEPENDENCY;
             }

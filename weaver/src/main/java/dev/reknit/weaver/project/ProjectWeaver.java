@@ -87,7 +87,7 @@ public final class ProjectWeaver {
     }
 
     /** Finds the classes that checkpointed objects contain. Excluded classes may still write their fields. */
-    private void survey() {
+    private void survey() throws IOException {
         Survey survey = weaver.survey(index);
         if (survey == null) {
             return;
@@ -108,6 +108,9 @@ public final class ProjectWeaver {
                     .forEach(survey::addState);
         }
         if (checkpointed || isState) {
+            for (Path each : inputs.otherModules()) {
+                ClassPath.classFiles(each, (file, content) -> survey.addOfModule(content));
+            }
             survey.finish();
         }
     }

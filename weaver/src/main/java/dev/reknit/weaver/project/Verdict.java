@@ -1,5 +1,6 @@
 package dev.reknit.weaver.project;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.ModuleDeclaration;
 import dev.reknit.weaver.RuntimePart;
 import dev.reknit.weaver.check.Problem;
@@ -24,8 +25,15 @@ final class Verdict {
     List<String> check() throws WeaveFailedException {
         checkRuntime();
         List<Problem> errors = project.report().problems(Problem.Severity.ERROR);
-        List<Problem> warnings = project.report().problems(Problem.Severity.WARNING);
-        warnings.forEach(each -> log(options.failOnWarning(), each.line()));
+        List<Problem> warnings = new ArrayList<>();
+        for (Problem each : project.report().problems(Problem.Severity.WARNING)) {
+            // A module without the setting state is supported, also in a strict build.
+            boolean fails = options.failOnWarning() && each.code() != WeaveCode.STATE_MODULE_UNWOVEN;
+            log(fails, each.line());
+            if (fails) {
+                warnings.add(each);
+            }
+        }
         errors.forEach(each -> log(options.failOnError(), each.line()));
         project.failures().forEach((name, cause) -> {
             String line = name + " cannot be woven: " + cause;
@@ -35,9 +43,7 @@ final class Verdict {
         if (options.failOnError()) {
             obstacle(errors, project.failures().size(), "error", "");
         }
-        if (options.failOnWarning()) {
-            obstacle(warnings, 0, "warning", ", with failOnWarning");
-        }
+        obstacle(warnings, 0, "warning", ", with failOnWarning");
         if (!obstacles.isEmpty()) {
             throw new WeaveFailedException(obstacles);
         }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import net.bytebuddy.jar.asm.Opcodes;
 
 /**
  * Derives the per-method policy from a class-level {@link dev.reknit.Checkpointed}, and reduces the plan of a class
@@ -51,7 +53,47 @@ public final class Durability {
                 methods.add(new MethodPlan(each.method(), rest));
             }
         }
-        return new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), null, refused, null, null);
+        return refusingConstruction(
+                new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), null, refused, null, null));
+    }
+
+    /** Makes the constructors throw if a class was refused as durable, since its objects would lack their stored state. */
+    public static ClassPlan refusingConstruction(ClassPlan plan) {
+        ClassModel type = plan.type();
+        List<String> errors = new ArrayList<>();
+        for (Problem each : plan.problems()) {
+            if (each.code() == WeaveCode.ANNOTATION_LEFT_TO_ASPECTJ) {
+                return plan;
+            }
+            if (each.severity() == Problem.Severity.ERROR
+                    && each.member().isEmpty()
+                    && each.attribute().startsWith("Checkpointed")) {
+                errors.add(each.line());
+            }
+        }
+        boolean isNeverStored = type.local() || (type.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) != 0;
+        if (plan.durable() != null || errors.isEmpty() || isNeverStored) {
+            return plan;
+        }
+        List<ClassPlan.RefusedMethod> refused = new ArrayList<>(plan.refused());
+        for (MethodModel each : type.methods()) {
+            if (each.name().equals("<init>")) {
+                refused.add(new ClassPlan.RefusedMethod(
+                        each,
+                        type.binaryName() + " was not constructed, since its state would not be recovered: "
+                                + String.join("; ", errors)));
+            }
+        }
+        return new ClassPlan(
+                type,
+                plan.methods(),
+                plan.fields(),
+                plan.problems(),
+                plan.rules(),
+                null,
+                refused,
+                plan.replicas(),
+                plan.journal());
     }
 
     /**

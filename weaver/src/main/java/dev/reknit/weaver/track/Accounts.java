@@ -1,6 +1,7 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.state.fields.FieldRole;
+import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.check.state.UnwovenHolder;
@@ -51,7 +52,7 @@ final class Accounts {
     }
 
     /** Returns the roles of a class's fields that are not state, and of all fields of the unwoven ones among its parts. */
-    List<Role> roles(ClassModel type, Set<String> parts, LibraryClasses libraries) {
+    List<Role> roles(ClassModel type, Set<String> parts, LibraryClasses libraries, boolean isOnlyRolledBack) {
         List<Role> roles = new ArrayList<>();
         type.fields().stream()
                 .filter(each -> !State.has(each))
@@ -59,10 +60,13 @@ final class Accounts {
         for (String name : new TreeSet<>(parts)) {
             if (libraries.contains(name) && !Application.isKnownLibrary(name)) {
                 ClassModel part = index.find(name).orElseThrow();
+                boolean isOwn = isOnlyRolledBack
+                        && PackageRule.selects(PackageRule.prefixOf(type.binaryName()), part.binaryName());
                 index.withSuperclasses(part).stream()
                         .flatMap(each -> each.fields().stream())
                         .forEach(each -> roles.add(new Role(
-                                part.binaryName() + '.' + each.name(), UnwovenHolder.role(each, part, index))));
+                                part.binaryName() + '.' + each.name(),
+                                isOwn ? each.role() : UnwovenHolder.role(each, part, index))));
             }
         }
         roles.removeIf(each -> each.role() == FieldRole.STATIC || each.role() == FieldRole.GENERATED);

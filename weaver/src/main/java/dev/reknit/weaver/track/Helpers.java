@@ -3,6 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.state.UnwovenClasses;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -42,6 +43,8 @@ final class Helpers {
     /** The origins of the classes that have journaled methods. */
     private final Set<Origin> origins = new CopyOnWriteArraySet<>();
 
+    private final Set<Application> applications = new CopyOnWriteArraySet<>();
+
     Helpers(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
         this.index = index;
         this.scope = scope;
@@ -60,6 +63,7 @@ final class Helpers {
             return List.of();
         }
         origins.add(index.origin(durable.name()));
+        applications.add(Application.of(index, durable.name()));
         CodeUses code = new CodeUses(index);
         List<String> made = Stream.of(state.get().replace('.', '/').split(",")).toList();
         Map<String, Problem> problems = new LinkedHashMap<>();
@@ -114,9 +118,14 @@ final class Helpers {
         return switch (origin.kind()) {
             case OWN -> true;
             case FOLDER -> origins.contains(origin) || !name.startsWith("dev/reknit/");
-            case JAR -> origins.contains(origin);
-            case MODULE, DEPENDENCY, BUNDLE -> false;
+            case JAR -> origins.contains(origin) || isInPackages(name);
+            case BUNDLE -> isInPackages(name);
+            case MODULE, DEPENDENCY -> false;
         };
+    }
+
+    private boolean isInPackages(String name) {
+        return applications.stream().anyMatch(each -> each.hasByPackage(name));
     }
 
     private static boolean isRewritten(byte[] classFile) {

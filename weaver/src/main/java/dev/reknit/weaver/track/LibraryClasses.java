@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which classes of a state belong to a library or to another module. They are not woven, so the runtime treats them alike under the
@@ -21,6 +22,9 @@ final class LibraryClasses {
     private final ClassIndex index;
     private final TrackingDecisions.Scope scope;
     private final Set<Application> applications = ConcurrentHashMap.newKeySet();
+
+    /** The applications with the prefixes of the package rule. */
+    private final Set<Application> byPackage = ConcurrentHashMap.newKeySet();
 
     /** The answers of {@link #needsWeaving}. */
     private final Map<String, Boolean> needy = new ConcurrentHashMap<>();
@@ -32,7 +36,9 @@ final class LibraryClasses {
 
     /** Registers the jar or folder of a class with state or steps as belonging to the application. */
     void addApplication(String name) {
-        applications.add(Application.of(index, name));
+        Application application = Application.of(index, name);
+        applications.add(new Application(index, application.home(), null));
+        byPackage.add(application);
     }
 
     /**
@@ -64,17 +70,32 @@ final class LibraryClasses {
     /** Returns whether a class is neither declared as state, nor in the jar or folder of a checkpointed class. */
     boolean isOutsideApplication(ClassModel type) {
         Origin origin = index.origin(type.name());
-        return origin.kind() != Origin.Kind.OWN && !applications.contains(new Application(index, origin));
+        return origin.kind() != Origin.Kind.OWN && !applications.contains(new Application(index, origin, null));
+    }
+
+    /** Returns the value of {@code state} that selects a class which only the package rule has woven; otherwise null. */
+    @Nullable
+    String assumedPattern(ClassModel type) {
+        for (Application each : byPackage) {
+            if (each.weavesByPackage(type) && isForeignByOrigin(type)) {
+                return "".equals(each.prefix()) ? type.binaryName() : each.prefix() + "*";
+            }
+        }
+        return null;
     }
 
     private boolean isForeign(ClassModel type) {
+        return isForeignByOrigin(type) && assumedPattern(type) == null;
+    }
+
+    private boolean isForeignByOrigin(ClassModel type) {
         Origin origin = index.origin(type.name());
         if (Application.isWovenAsState(type)
                 || origin.kind() == Origin.Kind.OWN
                 || type.name().startsWith("dev/reknit/")) {
             return false;
         }
-        Application home = new Application(index, origin);
+        Application home = new Application(index, origin, null);
         return applications.contains(home) ? !home.weaves(type) : origin.isOutOfReach() || !needsWeaving(type);
     }
 

@@ -1,6 +1,8 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.encoding.StateCodec;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.state.UnwovenClasses;
@@ -95,8 +97,37 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 : found;
     }
 
+    /** Returns one warning if the state has mutable classes of modules that are not woven as state. */
+    List<Failure> withoutState(Set<String> stored) {
+        List<String> names = stored.stream()
+                .flatMap(each -> index.find(each.replace('.', '/')).stream())
+                .filter(each ->
+                        index.origin(each.name()).equals(Origin.MODULE) && library.test(each.name()) && isMutable(each))
+                .map(ClassModel::binaryName)
+                .toList();
+        return names.isEmpty()
+                ? List.of()
+                : List.of(new Failure(
+                        Severity.WARNING,
+                        "has mutable state of another module, which is not woven (" + names.get(0)
+                                + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "")
+                                + "), so only comparisons find its changes; set state = true for Reknit's plugin in each such module",
+                        WeaveCode.STATE_MODULE_UNWOVEN));
+    }
+
+    private boolean isMutable(ClassModel part) {
+        FieldChoice fields = FieldChoice.ofPrivate(index, false);
+        return (part.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) == 0
+                && index.withSuperclasses(part).stream()
+                        .flatMap(each -> each.fields().stream())
+                        .filter(each -> each.role().isSaved())
+                        .anyMatch(each -> !each.isFinal()
+                                || (each.descriptor().matches("(\\[|Ljava/).*")
+                                        && !fields.isShared(each.descriptor())));
+    }
+
     /** Returns the warnings about the unwoven classes in a state that is only rolled back. */
-    List<Failure> rolledBack() {
+    List<Failure> rolledBack(boolean isAtomic) {
         List<Failure> found = new ArrayList<>();
         for (String each : StateTypes.of(type, index).exposed()) {
             ClassModel part = index.find(each).orElse(null);
@@ -104,6 +135,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
             if (part != null
                     && !transients.isEmpty()
                     && index.origin(each).kind() != Origin.Kind.DEPENDENCY
+                    && (isAtomic || !PackageRule.selects(PackageRule.prefixOf(type.binaryName()), part.binaryName()))
                     && library.test(each)) {
                 found.add(warning(part, transients));
             }

@@ -65,8 +65,12 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
         return checkpointed.stream()
                 .filter(each -> isWithArguments(each.annotation(CHECKPOINTED))
                         || each.annotation(JOURNALED).isPresent()
-                        || each.annotation(ATOMIC).isPresent())
+                        || isAtomic(each))
                 .toList();
+    }
+
+    static boolean isAtomic(MethodModel method) {
+        return method.annotation(ATOMIC).isPresent();
     }
 
     /** Whether the redo records of a journaled method leave out its arguments. */

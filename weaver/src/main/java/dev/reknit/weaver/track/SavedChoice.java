@@ -87,7 +87,14 @@ final class SavedChoice {
         String classes = durable.apply(type);
         boolean reflects = classes != null && Reflection.isReached(index, type, classes);
         return Optional.of(new SavedClass(
-                type.name(), chained, made, fields, classes, reflects, libraries.isOutsideApplication(type)));
+                type.name(),
+                chained,
+                made,
+                fields,
+                classes,
+                reflects,
+                libraries.isOutsideApplication(type),
+                libraries.assumedPattern(type)));
     }
 
     /**

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     otherwise null
  * @param reflects whether it is a durable class whose methods can reach a write by reflection
  * @param library whether it comes from outside the application, and is woven only because saving requires that
+ * @param assumed the pattern of the package rule, if only that rule has the class woven; otherwise null
  */
 public record SavedClass(
         String name,
@@ -25,4 +26,5 @@ public record SavedClass(
         List<FieldModel> fields,
         @Nullable String classes,
         boolean reflects,
-        boolean library) {}
+        boolean library,
+        @Nullable String assumed) {}

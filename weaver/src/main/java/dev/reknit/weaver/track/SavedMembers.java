@@ -1,17 +1,21 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.state.Initializer;
 import dev.reknit.weaver.check.state.TransientInitializers;
+import dev.reknit.weaver.check.state.UnwovenClasses;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.rewrite.Encoded;
 import dev.reknit.weaver.rewrite.Limits;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.FieldVisitor;
@@ -61,6 +65,9 @@ final class SavedMembers {
         }
         if (saved.library()) {
             constant(Marks.LIBRARY, "Z", 1);
+        }
+        if (saved.assumed() != null) {
+            constant(PackageRule.MARK, "Ljava/lang/String;", saved.assumed());
         }
         if (saved.made()) {
             constructor();
@@ -151,6 +158,7 @@ final class SavedMembers {
      */
     private void initializers(Set<String> named, UnaryOperator<MethodVisitor> creations) {
         Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
+        listInitialized(initializers);
         for (FieldModel each : saved.fields()) {
             Initializer initializer = initializers.get(each.name());
             if (initializer != null && (named.contains(each.name()) || (each.isFinal() && saved.classes() == null))) {
@@ -162,6 +170,25 @@ final class SavedMembers {
                 code.visitMaxs(initializer.stack(), 0);
                 code.visitEnd();
             }
+        }
+    }
+
+    /** Lists the fields to which a constructor gives a value of its own, so that recovery can report them as unset. */
+    private void listInitialized(Map<String, Initializer> initializers) {
+        Set<String> names = new TreeSet<>();
+        for (MethodModel method : type.methods()) {
+            for (MethodModel.FieldWrite each : method.writes()) {
+                Initializer known = initializers.get(each.field());
+                if (method.name().equals("<init>")
+                        && !each.isStatic()
+                        && !each.isGiven()
+                        && (known == null || !UnwovenClasses.isReset(known))) {
+                    names.add(each.field());
+                }
+            }
+        }
+        if (!names.isEmpty() && saved.classes() == null) {
+            constant(Marks.PREFIX + "initialized", "Ljava/lang/String;", String.join(",", names));
         }
     }
 

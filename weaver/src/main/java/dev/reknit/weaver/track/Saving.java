@@ -1,17 +1,20 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.encoding.types.RenamedClasses;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.track.NestMembers.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ final class Saving {
     private final OwnedTypes types;
     private final Helpers helpers;
     private final Subtypes subtypes = new Subtypes();
+
+    /** The binary names of the classes that have former names. */
+    private final Set<String> renamed = new ConcurrentSkipListSet<>();
 
     Saving(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions, LibraryClasses libraries) {
         this.helpers = new Helpers(index, scope, decisions);
@@ -36,6 +42,17 @@ final class Saving {
 
     Subtypes subtypes() {
         return subtypes;
+    }
+
+    /** Lets recovery find a class by its former names, if it has any, although no field may declare the class. */
+    void addIfRenamed(byte[] classFile) {
+        if (new RawClassFile(classFile).hasTextBeginning(Names.FORMER_NAMES)) {
+            ConstantPool.of(classFile)
+                    .map(ConstantPool::name)
+                    .flatMap(index::find)
+                    .filter(each -> each.annotation(Names.FORMER_NAMES).isPresent())
+                    .ifPresent(each -> renamed.add(each.binaryName()));
+        }
     }
 
     /** Registers a class that is already woven. */
@@ -72,7 +89,17 @@ final class Saving {
 
     private @Nullable String allowed(ClassModel type, NestMembers kin, TrackingDecisions.Plans plans) {
         Member member = kin.members().get(type.name());
-        return member == null || !plans.isDurable(type) ? null : allowed(type, member.classFile(), plans);
+        if (member == null || !plans.isDurable(type)) {
+            return null;
+        }
+        List<String> names =
+                new ArrayList<>(List.of(allowed(type, member.classFile(), plans).split(",", -1)));
+        for (String each : renamed) {
+            if (!names.contains(each)) {
+                names.add(RenamedClasses.PREFIX + each);
+            }
+        }
+        return String.join(",", names);
     }
 
     private String allowed(ClassModel type, byte[] classFile, TrackingDecisions.Plans plans) {
@@ -110,6 +137,9 @@ final class Saving {
                 outdated.find(isWovenNow, AllowedClasses.of(type, methods, index, subtypes));
         if (isWovenNow && logsEffects) {
             found.addAll(outdated.unwoven(AllowedClasses.exposed(type, methods, index, subtypes)));
+        }
+        if (isWovenNow && found.isEmpty()) {
+            found.addAll(outdated.withoutState(AllowedClasses.exposed(type, methods, index, subtypes)));
         }
         return found;
     }

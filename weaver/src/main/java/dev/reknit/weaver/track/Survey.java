@@ -58,6 +58,7 @@ public final class Survey {
             }
         }
         neighbours.add(name, pool.get(), classFile);
+        saving.addIfRenamed(classFile);
         return mayBeCheckpointed.test(classFile) && addIfCheckpointed(classFile);
     }
 
@@ -69,6 +70,11 @@ public final class Survey {
             types.add(state);
             saving.types().add(state);
         });
+    }
+
+    /** Adds a class of another module. */
+    public void addOfModule(byte[] classFile) {
+        saving.addIfRenamed(classFile);
     }
 
     /** Adds a class that will not be woven, but may write fields of classes that will. */

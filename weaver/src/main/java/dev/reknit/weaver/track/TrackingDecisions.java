@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.check.state.StateTypes;
@@ -15,6 +16,7 @@ import dev.reknit.weaver.track.NestMembers.Member;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public final class TrackingDecisions {
 
     private final Decisions decisions = new Decisions();
     private final Accounts accounts;
+    private final Set<String> reportedPatterns = ConcurrentHashMap.newKeySet();
     private final Saving saving;
     private final OutsideFieldAccess neighbours;
 
@@ -85,8 +88,14 @@ public final class TrackingDecisions {
      * The reason why a class is not tracked.
      *
      * @param why a sentence that has the class as its subject
+     * @param code the code of a warning
      */
-    public record Failure(Severity severity, String why) {}
+    public record Failure(Severity severity, String why, WeaveCode code) {
+        /** Creates a failure with the general code. */
+        public Failure(Severity severity, String why) {
+            this(severity, why, WeaveCode.STATE_CLASS_UNWOVEN);
+        }
+    }
 
     /** Supplies the weaving plans of classes. Called on the thread that requests a decision. */
     public interface Plans {
@@ -316,7 +325,8 @@ public final class TrackingDecisions {
     public List<Failure> unwoven(ClassModel type, byte[] classFile, Plans plans) {
         return plans.checkpointed(type, classFile).isEmpty()
                 ? List.of()
-                : new Outdated(index, type, any -> false, types.libraries()::contains).rolledBack();
+                : new Outdated(index, type, any -> false, types.libraries()::contains)
+                        .rolledBack(plans.checkpointed(type, classFile).stream().anyMatch(Roots::isAtomic));
     }
 
     /**
@@ -346,6 +356,23 @@ public final class TrackingDecisions {
         return new LaterClass(index, scope, decisions).mayBeMade(name, known);
     }
 
+    /** Returns a warning for the first class that the package rule has woven, for each pattern; otherwise null. */
+    public @Nullable Problem assumed(ClassModel type) {
+        String pattern = type.isInterface() ? null : types.libraries().assumedPattern(type);
+        return pattern == null || !reportedPatterns.add(pattern)
+                ? null
+                : new Problem(
+                        Severity.WARNING,
+                        type.binaryName(),
+                        "",
+                        "Checkpointed",
+                        null,
+                        null,
+                        "is woven as state only because of its package, which is deprecated; add the agent option state="
+                                + pattern + ", and one for each other package of yours",
+                        WeaveCode.STATE_BY_PACKAGE);
+    }
+
     /** Returns a clause that explains why a durable class was found not to be saveable. */
     public String whyNotSaved(ClassModel type) {
         return accounts.whyNotSaved(type);
@@ -363,8 +390,9 @@ public final class TrackingDecisions {
     }
 
     /** Returns {@link ClassReport#roles}; those of unwoven classes only for a class with checkpointed methods. */
-    public List<ClassReport.Role> roles(ClassModel type, boolean isOwner) {
-        return accounts.roles(type, isOwner ? StateTypes.of(type, index).declared() : Set.of(), types.libraries());
+    public List<ClassReport.Role> roles(ClassModel type, boolean isOwner, boolean isOnlyRolledBack) {
+        return accounts.roles(
+                type, isOwner ? StateTypes.of(type, index).declared() : Set.of(), types.libraries(), isOnlyRolledBack);
     }
 
     /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */

@@ -25,8 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What cannot be saved is not changed either: the call throws, and says what helps. */
 class RefusedChangesTest {
@@ -117,18 +115,15 @@ class RefusedChangesTest {
         return type.getName().replace('.', '/');
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"book", "count", "own"})
-    void classThatWasLetPass_throwsWhereItWouldChange(String method) throws Throwable {
+    @Test
+    void classThatWasLetPass_isNotConstructed() {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
         weaver.letPass(name(Ledger.class));
-        Object ledger = made(weaver.weave(bytes(Ledger.class), INDEX), Ledger.class);
-
-        assertThatThrownBy(() -> call(ledger, method))
+        assertThatThrownBy(() -> made(weaver.weave(bytes(Ledger.class), INDEX), Ledger.class))
+                .cause()
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageStartingWith(Ledger.class.getName() + "." + method + "() was not called")
+                .hasMessageStartingWith(Ledger.class.getName() + " was not constructed")
                 .hasMessageContaining("weave it at build time");
-        assertThat(call(ledger, "reading")).isEqualTo(0L);
     }
 
     @Test

@@ -6,9 +6,11 @@ import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.CallNumbers;
 import dev.reknit.runtime.encoding.types.ComparatorConstants;
 import dev.reknit.runtime.encoding.types.EnumSerializer;
@@ -18,6 +20,7 @@ import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.WholeComparators;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.reflect.Field;
@@ -59,11 +62,14 @@ public final class ConstructorValues {
      */
     private static final int AMONG_ALL = 1 << 16;
 
-    private static final Shape SHAPE = Shape.parse(
-            Descriptor.CONSTRUCTOR_VALUE + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I");
+    private static final String FIELDS =
+            Descriptor.CONSTRUCTOR_VALUE + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I";
 
     @Internal
-    public static final Serializer SERIALIZER = new Named();
+    public static final Serializer SERIALIZER = new Named(Shape.parse(FIELDS));
+
+    /** Adds the index of the whole comparator. Earlier releases ignore that field, so they can share the store. */
+    static final Serializer WHOLE = new Named(Shape.parse(FIELDS + "\n=whole I"));
 
     private static final ClassValue<Map<String, Method>> INITIALIZERS = new ClassValue<>() {
         @Override
@@ -94,7 +100,16 @@ public final class ConstructorValues {
     @Internal
     public record Name(String owner, String field, int index) {}
 
-    private record Origin(Name name, boolean hasInitializer) {}
+    @Internal
+    public record Origin(Name name, boolean hasInitializer) {
+        /** Returns whether the reader of an encoding can resolve the name. */
+        public boolean isResolvable(StateWriter to) {
+            StateTypes types = to.types();
+            return types == null
+                    || ComparatorConstants.isConstant(name)
+                    || (hasInitializer ? types.named(name.owner) != null : !to.isForCall() && types.isRoot(name.owner));
+        }
+    }
 
     private static final class Origins {
         static final Map<Object, List<Origin>> BY_VALUE = Caffeine.newBuilder()
@@ -126,6 +141,77 @@ public final class ConstructorValues {
                 index++;
             }
         }
+        if (any && found.stream().anyMatch(Comparator.class::isInstance)) {
+            WholeComparators.assigned(
+                    value, owner.getName(), field, INITIALIZERS.get(owner).containsKey(field));
+        }
+    }
+
+    /** Returns whether a comparator is, or wraps, one that may be saved by name, and has no mutable data. */
+    @Internal
+    public static boolean needsName(Object order) {
+        return isNamed(order) || (all(order).stream().anyMatch(ConstructorValues::isNamed) && hasNothingToSave(order));
+    }
+
+    /** Returns whether an encoding has to save a comparator as data, since recovery may instantiate all of it. */
+    @Internal
+    public static boolean isData(Object order, StateWriter to) {
+        return all(order).stream().noneMatch(each -> isUnsaveable(each) || to.isExcluded(each));
+    }
+
+    /** Writes a comparator by its {@linkplain WholeComparators whole name}. Returns false if it has none. */
+    static boolean putWhole(Object order, StateWriter to) {
+        Name name = any ? WholeComparators.name(order, to) : null;
+        if (name == null || (ComparatorConstants.isReversing(order) && !ComparatorConstants.isConstant(name))) {
+            return false;
+        }
+        putWhole(order, name, to);
+        return true;
+    }
+
+    /** Writes the comparator that another reverses; as the reverse of that one, if that has a whole name. */
+    @Internal
+    public static void putReversed(Comparator<?> reversing, StateWriter to) {
+        // The subclasses of the writer hash or compare the references.
+        Name name = any && to.getClass() == StateWriter.class && !to.collectsUnsaveable()
+                ? WholeComparators.name(reversing, to)
+                : null;
+        if (name == null || ComparatorConstants.isConstant(name)) {
+            to.putReference(reversing.reversed());
+        } else {
+            putWhole(reversing.reversed(), new Name(name.owner, name.field, name.index + 1), to);
+        }
+    }
+
+    private static void putWhole(Object order, Name name, StateWriter to) {
+        boolean isConstant = ComparatorConstants.isConstant(name);
+        Name inner = name;
+        for (Origin each : origins(order)) {
+            if (!isConstant && each.name.owner.equals(name.owner) && each.name.field.equals(name.field)) {
+                inner = each.name;
+            }
+        }
+        int references = to.references();
+        to.putTag(Tag.VALUE);
+        to.putClass(isConstant ? SERIALIZER : WHOLE);
+        write(inner, to);
+        if (!isConstant) {
+            to.putInt(name.index);
+        }
+        to.references(references);
+    }
+
+    /** Reads a name that was stored with a descriptor. */
+    @Internal
+    public static Name read(Descriptor type, ByteInput in) {
+        Name name = new Name(in.text(), in.text(), in.signedInt());
+        return type.equals(WHOLE.descriptor()) ? new Name(name.owner, name.field, in.signedInt()) : name;
+    }
+
+    private static void write(Name name, StateWriter to) {
+        to.putText(name.owner);
+        to.putText(name.field);
+        to.putInt(name.index);
     }
 
     private static void add(Object value, Origin origin) {
@@ -140,7 +226,7 @@ public final class ConstructorValues {
 
     /** Returns the comparators and clocks in a value by their indexes, with any index that a store may have. */
     private static Map<Integer, Object> indexed(@Nullable Object value, StateTypes types) {
-        Map<Integer, Object> indexed = new HashMap<>();
+        Map<Integer, Object> indexed = WholeComparators.indexed(value);
         List<Object> all = all(value);
         Predicate<Object> isExcluded =
                 each -> isUnwoven(each) && types.named(each.getClass().getName()) == null;
@@ -181,14 +267,20 @@ public final class ConstructorValues {
      */
     private static List<Object> within(@Nullable Object value, Predicate<Object> isOpaque) {
         List<Object> found = new ArrayList<>(1);
-        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
-        to.unsaveable(each -> {
+        search(value, new StateWriter(new ClassTable(), new CallNumbers()), each -> {
             boolean counts = isUnsaveable(each) ? isNameable(each) : !LibraryTypes.isKnown(each.getClass());
             if (counts && found.stream().noneMatch(known -> known == each)) {
                 found.add(each);
             }
             return counts && isOpaque.test(each);
         });
+        return found;
+    }
+
+    /** Passes a value and the objects in it to a writer, with a {@linkplain StateWriter#unsaveable visitor}. */
+    @Internal
+    public static void search(@Nullable Object value, StateWriter to, Predicate<Object> visitor) {
+        to.unsaveable(visitor);
         UndoLog paused = UndoLog.pause();
         try {
             to.putReference(value);
@@ -206,7 +298,6 @@ public final class ConstructorValues {
         } finally {
             UndoLog.resume(paused);
         }
-        return found;
     }
 
     /** Returns whether a value is a clock, or leads to no mutable object that a name would fail to save. */
@@ -306,12 +397,8 @@ public final class ConstructorValues {
     }
 
     private static @Nullable Name name(Object value, StateWriter to) {
-        StateTypes types = to.types();
         for (Origin each : origins(value)) {
-            String owner = each.name.owner;
-            if (types == null
-                    || ComparatorConstants.isConstant(each.name)
-                    || (each.hasInitializer ? types.named(owner) != null : !to.isForCall() && types.isRoot(owner))) {
+            if (each.isResolvable(to)) {
                 return each.name;
             }
         }
@@ -429,8 +516,8 @@ public final class ConstructorValues {
     }
 
     private static final class Named extends Serializer {
-        Named() {
-            super(Name.class, List.of(SHAPE), Descriptor.of(Kind.VALUE, List.of(SHAPE)));
+        Named(Shape shape) {
+            super(Name.class, List.of(shape), Descriptor.of(Kind.VALUE, List.of(shape)));
         }
 
         @Override
@@ -440,16 +527,17 @@ public final class ConstructorValues {
 
         @Override
         public void write(Object object, StateWriter to) {
-            Name name = Objects.requireNonNull(name(object, to));
-            to.putText(name.owner);
-            to.putText(name.field);
-            to.putInt(name.index);
+            ConstructorValues.write(Objects.requireNonNull(name(object, to)), to);
         }
 
         @Override
         public Object make(StateReader from) {
-            Name name = new Name(from.takeText(), from.takeText(), from.takeInt());
-            Object value = resolve(name, from.graph().types(), from.graph().constructed());
+            Name name = read(descriptor(), from);
+            int reversals = this == WHOLE ? name.index % 2 : 0;
+            Object value = resolve(
+                    new Name(name.owner, name.field, name.index - reversals),
+                    from.graph().types(),
+                    from.graph().constructed());
             if (value == null) {
                 throw new StateReadException(
                         "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field
@@ -459,10 +547,13 @@ public final class ConstructorValues {
                                 + ". Restore the field, or annotate its replacement with @FormerNames(\""
                                 + name.owner + '.' + name.field + "\").");
             }
-            if (name.index < AMONG_ALL && isUnwoven(value) && !ComparatorConstants.isConstant(name)) {
-                from.graph().outdated(); // The stored index would change its meaning if the class were woven.
+            if (name.index < WholeComparators.FIRST && !ComparatorConstants.isConstant(name)) {
+                from.checkOrders();
+                if (WholeComparators.isNamed(value) || (name.index < AMONG_ALL && isUnwoven(value))) {
+                    from.graph().outdated(); // The stored index would change its meaning with the comparator.
+                }
             }
-            return value;
+            return reversals == 0 ? value : from.reverse((Comparator<?>) value);
         }
     }
 }

@@ -110,6 +110,10 @@ public final class ObjectTable extends Numbers {
          */
         default void handedOut(Object part) {}
 
+        /** Called when an object without a mark has joined the graph. */
+        @Internal
+        default void numbered(Object part) {}
+
         /** As {@link Keeper#reordered}. Called with the lock of the graph held. */
         default void reordered(Object table) {}
 
@@ -438,6 +442,9 @@ public final class ObjectTable extends Numbers {
         if (looksOn || !(object instanceof Marked marked && claim(marked, number) && reportsWrites(object))) {
             others.put(object, number);
             shared |= object instanceof Marked;
+            if (!(object instanceof Marked)) {
+                marks.listener.numbered(object);
+            }
         }
         saved.add(number);
         next = Math.max(next, number + 1);
@@ -721,12 +728,26 @@ public final class ObjectTable extends Numbers {
     /** Like {@link #compare}, before a call. An object that cannot be saved counts as unchanged. */
     public void compareBeforeCall(Consumer<Object> changed) {
         compared = 0;
-        for (int i = 0; i < others.places(); i++) {
+        compareRange(0, others.places(), any -> false, changed);
+    }
+
+    /**
+     * Compares the objects at some positions, and returns the number of positions below them. Positions only decrease, so
+     * descending ranges miss no object.
+     */
+    @Internal
+    public int compareRange(int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
+        for (int i = from; i < Math.min(to, others.places()); i++) {
             Object object = others.at(i);
-            if (object != null && isCompared(object) && !isAsBefore(i, object) && others.print(i) != 0) {
+            if (object != null
+                    && !skipped.test(object)
+                    && isCompared(object)
+                    && !isAsBefore(i, object)
+                    && others.print(i) != 0) {
                 changed.accept(object);
             }
         }
+        return Math.min(from, others.places());
     }
 
     /** Returns whether the compared objects are few and small enough to compare them on every call. */

@@ -55,6 +55,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
         private long[] hashes = new long[0];
 
         private final Set<String> notes;
+        private final Set<Long> comparatorNames = new HashSet<>();
 
         /** Creates an empty builder. It ignores the fields that the writer only preserves for other versions. */
         public Builder(FieldNotes notes) {
@@ -149,6 +150,10 @@ public record StateHash(long value, Map<String, Integer> classes) {
             } else if (node instanceof StateNode.Fields object) {
                 if (!notes.isEmpty()) {
                     object.fields().keySet().removeIf(each -> notes.contains(object.type() + '.' + each));
+                }
+                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE) && comparatorNames.add(of(object.fields()))) {
+                    // Processes may know one comparator by different names. Their hashes are then not comparable.
+                    classes.put(object.type(), comparatorNames.hashCode());
                 }
                 classes.computeIfAbsent(
                         object.type(), any -> object.fields().keySet().hashCode());

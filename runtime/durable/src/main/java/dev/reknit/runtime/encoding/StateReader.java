@@ -14,9 +14,12 @@ import dev.reknit.runtime.encoding.types.ChangedFields;
 import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.ReadContext;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.SavedOrders;
 import dev.reknit.runtime.encoding.types.SupersededValues;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.internal.Internal;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
@@ -52,6 +55,12 @@ public final class StateReader extends ByteInput {
 
     /** Null until a map with changes by key is read. */
     private @Nullable SupersededValues superseded;
+
+    /** Null until an ambiguous name of a comparator is read. */
+    private @Nullable SavedOrders orders;
+
+    /** The argument and the result of the last {@link #reverse}. */
+    private List<Comparator<?>> reversal = List.of();
 
     @Internal
     public StateReader(ReadContext graph) {
@@ -219,6 +228,34 @@ public final class StateReader extends ByteInput {
     /** Reads a reference, and creates its object if necessary. The caller casts the result. */
     public @Nullable Object takeReference() {
         return changed == null ? reference() : changed.take(this);
+    }
+
+    /** Reverses a comparator. Reversing the result returns the same object, which keeps its name. */
+    @Internal
+    public Comparator<?> reverse(@Nullable Comparator<?> order) {
+        if (order == null) {
+            return Collections.reverseOrder();
+        }
+        reversal = List.of(
+                order,
+                !reversal.isEmpty() && reversal.get(1) == order ? reversal.get(0) : Collections.reverseOrder(order));
+        return reversal.get(1);
+    }
+
+    void checkOrders() {
+        if (orders == null) {
+            orders = new SavedOrders();
+        }
+    }
+
+    /** Reads the next element or key of a collection or map that is being filled. */
+    @Internal
+    public @Nullable Object takeElement(Object collection) {
+        Object next = takeReference();
+        if (orders != null) {
+            orders.check(collection, next);
+        }
+        return next;
     }
 
     /** Prepares {@link #takeMapValue} for a map whose contents begin at an offset of its record. */

@@ -20,6 +20,7 @@ import dev.reknit.runtime.encoding.types.LibraryEntrySerializer;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
 import dev.reknit.runtime.encoding.types.OwnerSerializer;
+import dev.reknit.runtime.encoding.types.RenamedClasses;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
@@ -30,6 +31,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -48,6 +50,7 @@ public final class StateTypes {
     private final @Nullable ClassLoader loader;
 
     private final StateOwners owners;
+    private final RenamedClasses renamed;
 
     /** The classes that were given by name. */
     private final List<Class<?>> declared;
@@ -60,7 +63,9 @@ public final class StateTypes {
             StateOwners owners,
             List<Class<?>> declared,
             Map<String, Class<?>> byName,
-            @Nullable Class<?> root) {
+            @Nullable Class<?> root,
+            RenamedClasses renamed) {
+        this.renamed = renamed;
         this.root = root;
         this.byName = byName;
         this.declared = declared;
@@ -88,12 +93,15 @@ public final class StateTypes {
         List<Class<?>> named = new ArrayList<>();
         for (String each : names) {
             try {
-                named.add(Class.forName(each, false, loader));
+                if (!each.startsWith(RenamedClasses.PREFIX)) {
+                    named.add(Class.forName(each, false, loader));
+                }
             } catch (ClassNotFoundException | LinkageError e) {
                 continue; // The missing class is reported if the state has an object of it.
             }
         }
-        StateTypes types = new StateTypes(loader, owners, List.copyOf(named), new ConcurrentHashMap<>(), null);
+        StateTypes types = new StateTypes(
+                loader, owners, List.copyOf(named), new ConcurrentHashMap<>(), null, new RenamedClasses(loader, names));
         DeclaredTypes.from(named).forEach(types::add);
         named.forEach(types::add);
         return types;
@@ -103,7 +111,7 @@ public final class StateTypes {
      * Returns an allowlist with the same classes for the state of another object, without resolving the classes again.
      */
     public StateTypes with(StateOwners otherOwners) {
-        return new StateTypes(loader, otherOwners, declared, byName, root);
+        return new StateTypes(loader, otherOwners, declared, byName, root, renamed);
     }
 
     /**
@@ -112,7 +120,7 @@ public final class StateTypes {
      */
     public static StateTypes ofDurable(Class<?> root, Collection<String> names) {
         StateTypes types = of(root.getClassLoader(), names);
-        return new StateTypes(types.loader, types.owners, types.declared, types.byName, root);
+        return new StateTypes(types.loader, types.owners, types.declared, types.byName, root, types.renamed);
     }
 
     /** Returns whether a name is that of the durable class, or of one of its superclasses. */
@@ -148,7 +156,7 @@ public final class StateTypes {
     @Internal
     public @Nullable Serializer find(Descriptor descriptor) {
         String name = descriptor.name();
-        Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(name);
+        Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(descriptor);
         if (built != null) {
             Serializer former = built.shapes().equals(descriptor.levels()) ? null : LegacySerializer.of(descriptor);
             return former != null ? former : checked(built, descriptor);
@@ -173,9 +181,12 @@ public final class StateTypes {
         return checked(isLibrary ? LibraryTypes.stored(today, descriptor) : today, descriptor);
     }
 
-    private static @Nullable Serializer builtIn(String name) {
+    private static @Nullable Serializer builtIn(Descriptor descriptor) {
+        String name = descriptor.name();
         if (name.equals(Descriptor.CONSTRUCTOR_VALUE)) {
-            return ConstructorValues.SERIALIZER;
+            return descriptor.equals(ConstructorValues.WHOLE.descriptor())
+                    ? ConstructorValues.WHOLE
+                    : ConstructorValues.SERIALIZER;
         }
         return name.equals(Object.class.getName()) ? Monitor.SERIALIZER : BuiltIns.named(name);
     }
@@ -213,7 +224,17 @@ public final class StateTypes {
         }
         Class<?> data = data(name);
         Class<?> found = data != null ? data : library(name);
-        return found != null ? found : later(name);
+        found = found != null ? found : later(name);
+        String successor = found == null ? renamed.successor(name) : null;
+        return successor == null ? found : named(successor);
+    }
+
+    /** Searches the jars and folders of the allowed classes for renamed ones. Slow, so it only precedes a failure. */
+    @Internal
+    public void searchRenamed() {
+        if (root != null) {
+            byName.values().forEach(renamed::searchBeside);
+        }
     }
 
     /**
@@ -273,7 +294,12 @@ public final class StateTypes {
     @Internal
     public Class<?> load(String name, Class<?> host) throws ClassNotFoundException {
         Class<?> known = byName.get(name);
-        return known != null ? known : Class.forName(name, false, loader != null ? loader : host.getClassLoader());
+        return known != null
+                ? known
+                : Class.forName(
+                        Objects.requireNonNullElse(renamed.successor(name), name),
+                        false,
+                        loader != null ? loader : host.getClassLoader());
     }
 
     /** Loads the class that a saved {@link Class} object names, without initializing it. */
@@ -362,7 +388,8 @@ public final class StateTypes {
         Descriptor now = serializer.descriptor();
         boolean same = now.kind() == then.kind()
                 || serializer instanceof RefusedSerializer
-                || (isRecord(now.kind()) && isRecord(then.kind()));
+                || (isRecord(now.kind()) && isRecord(then.kind()))
+                || (serializer.type().isRecord() && isRecord(now.kind()) && then.kind() == Kind.OBJECT);
         if (!same || now.contents() != then.contents()) {
             throw new StateReadException("The saved state has " + then.name() + " as " + then.kind() + " with "
                     + then.contents() + "; the class is " + now.kind() + " with " + now.contents()

@@ -57,6 +57,9 @@ public class StateWriter extends ByteOutput {
             putTagged(Tag.INT, (long) number << 1 ^ number >> 31);
         } else {
             Serializer form = formOf(value.getClass());
+            if (form.isComparator && unsaveable == null && ConstructorValues.putWhole(value, this)) {
+                return;
+            }
             if (!form.isComparatorOrClock || !putByName(value, form)) {
                 form.put(value, this);
             }
@@ -68,7 +71,13 @@ public class StateWriter extends ByteOutput {
         if (unsaveable != null) {
             return !(form instanceof RefusedSerializer) && unsaveable.test(value);
         }
-        return LibraryTypes.isUnwoven(form) && classes.isExcluded(form) && ConstructorValues.putExcluded(value, this);
+        return isExcluded(value) && ConstructorValues.putExcluded(value, this);
+    }
+
+    /** Returns whether the class of a value is unwoven, and not on the allowlist. */
+    boolean isExcluded(Object value) {
+        Serializer form = formOf(value.getClass());
+        return LibraryTypes.isUnwoven(form) && classes.isExcluded(form);
     }
 
     /**

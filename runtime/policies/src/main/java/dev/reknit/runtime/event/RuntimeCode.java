@@ -79,9 +79,15 @@ public enum RuntimeCode implements Condition {
     RECOVERY_FIELDS_UNSET(
             "recovery",
             WARN,
-            "unwoven class has final or transient fields that were not saved, and stay unset",
+            "fields were not saved, and stay unset because their initializers do not run",
             "class fields",
-            "set state for its module in the plugin or the agent, or make the fields not final and set them in an @AfterRecovery method"),
+            "make the fields not final and set them in an @AfterRecovery method; for an unwoven class, set state for its module in the plugin or the agent"),
+    RECOVERY_ORDER_CHANGED(
+            "recovery",
+            WARN,
+            "saved elements are not in the order of the recovered comparator",
+            "class",
+            "if the comparator was edited, restore it and write a checkpoint before you edit it again"),
     APPLICATION_NOTICE("extension", WARN, "notice published by the application", "", ""),
     LISTENER_FAILED("runtime", WARN, "event listener failed", "listener failure", ""),
     SERVICE_PROVIDER_SKIPPED("runtime", WARN, "service provider could not be loaded", "service failure", ""),

@@ -30,6 +30,9 @@ public enum WeaveCode implements Condition {
     STATE_CONSTANT_MUTABLE("changes to a constant are not saved"),
     STATE_TRANSIENT_UNSET("transient fields are unset after recovery"),
     STATE_CLASS_UNWOVEN("class of the state is not woven"),
+    STATE_MODULE_UNWOVEN("module of the state is not woven"),
+    STATE_BY_PACKAGE("class is woven as state because of its package"),
+    STATE_MAY_BE_UNSAVEABLE("state may hold a value that cannot be saved"),
     JOURNAL_LOGS_CALLS("durable class logs calls instead of effects");
 
     @SuppressWarnings(

@@ -13,6 +13,7 @@ final class CaptureLayouts {
     private static final MethodHandles.Lookup OWN = MethodHandles.lookup();
 
     private final MethodHandles.Lookup woven;
+    private final boolean isAtomic;
     private final ClassValue<CaptureLayout> reached = remember(this::examine);
     private final ClassValue<CaptureLayout> inside = remember(this::dissect);
 
@@ -22,7 +23,13 @@ final class CaptureLayouts {
      * @param woven the lookup of the woven class, for modules that are not open to this one
      */
     CaptureLayouts(MethodHandles.Lookup woven) {
+        this(woven, false);
+    }
+
+    /** Creates an empty cache. An atomic call may change durable state, so it rolls back every field that is saved. */
+    CaptureLayouts(MethodHandles.Lookup woven, boolean isAtomic) {
         this.woven = woven;
+        this.isAtomic = isAtomic;
     }
 
     private static ClassValue<CaptureLayout> remember(Function<Class<?>, CaptureLayout> how) {
@@ -89,7 +96,7 @@ final class CaptureLayouts {
             List<Field> transients = Arrays.stream(each.getDeclaredFields())
                     .filter(field -> !FollowedFields.isState(field)
                             && FollowedFields.isStateOf(type, field)
-                            && !Libraries.isCompiledWith(field.getDeclaringClass(), woven.lookupClass()))
+                            && !Libraries.isCompiledWith(field.getDeclaringClass(), woven.lookupClass(), !isAtomic))
                     .toList();
             try {
                 if (!fields.isEmpty()) {

@@ -60,7 +60,7 @@ record CheckpointPlan(
                     false,
                     Answer.SAFE,
                     Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
-                    new CaptureLayouts(lookup),
+                    new CaptureLayouts(lookup, true),
                     new AtomicBoolean());
         }
         boolean journaled = method.annotation(Journaled.class) != null;

@@ -72,6 +72,7 @@ abstract class CopyingScope extends Scope {
                 copy(each);
             }
             copyPartsOf(each, arguments);
+            touchUnlocked(each);
         }
     }
 
@@ -88,12 +89,19 @@ abstract class CopyingScope extends Scope {
 
     /** Copies a parameter, or an object that it {@linkplain Wrappers wraps}, if that is a part of the durable state. */
     void copyParts(Object parameter) {
+        touchUnlocked(parameter);
         CommitListener owner = listener();
         if (owner != null && owner.restoresArguments() && Wrappers.mayHoldUntracked(parameter)) {
             if (wrappers == null) {
                 wrappers = new Wrappers();
             }
             wrappers.offer(parameter, part -> copyIfPart(owner, part));
+        }
+    }
+
+    private void touchUnlocked(@Nullable Object argument) {
+        if (PartOwners.isUsed()) {
+            log.touches().touchUnlocked(argument, true);
         }
     }
 

@@ -52,6 +52,9 @@ public final class InstanceLock extends ReentrantLock {
      */
     private transient @Nullable CommitListener changes;
 
+    /** Counts the calls that have acquired this lock, for an {@link UnlockedUse}. Written with the lock held. */
+    private volatile int calls;
+
     /** The reason why changes are rejected; null if the object may be changed. */
     private transient volatile @Nullable String refusal;
 
@@ -332,6 +335,13 @@ public final class InstanceLock extends ReentrantLock {
         if (!tryLock()) {
             new LockWait(this, object, site).enter();
         }
+        if (PartOwners.isUsed() && getHoldCount() == 1) {
+            calls = calls() + 1;
+        }
+    }
+
+    int calls() {
+        return calls;
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
+import dev.reknit.runtime.state.fields.PackageRule;
 import java.io.Externalizable;
 import java.io.Serializable;
 import java.lang.reflect.Field;
@@ -55,7 +56,26 @@ final class Libraries {
         }
     };
 
+    private static final ClassValue<Boolean> WRITES_CONTENTS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return Externalizable.class.isAssignableFrom(type)
+                    || Collection.class.isAssignableFrom(type)
+                    || Map.class.isAssignableFrom(type)
+                    || Stream.<Class<?>>iterate(
+                                    type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
+                            .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                            .anyMatch(each -> each.getName().equals("writeObject")
+                                    || each.getName().equals("writeReplace"));
+        }
+    };
+
     private Libraries() {}
+
+    /** As {@link FieldRole.Holder#writesContents}. */
+    static boolean writesContents(Class<?> type) {
+        return WRITES_CONTENTS.get(type);
+    }
 
     /** Returns whether a class belongs to a library. */
     static boolean isLibrary(Class<?> type) {
@@ -66,13 +86,16 @@ final class Libraries {
      * Returns whether a class was compiled with a checkpointed class that is only rolled back. Without tracking, the
      * weaver leaves the classes of such a state unchanged, so only their jar or folder identifies them. A jar that also
      * contains Reknit bundles libraries, and identifies nothing.
+     *
+     * @param byPackage whether the {@link PackageRule} applies too
      */
-    static boolean isCompiledWith(Class<?> type, Class<?> checkpointed) {
+    static boolean isCompiledWith(Class<?> type, Class<?> checkpointed, boolean byPackage) {
         if (declaredFields(checkpointed).anyMatch(each -> each.getName().equals(SAVED))) {
             return false;
         }
         String location = location(checkpointed);
         return type.isAssignableFrom(checkpointed)
+                || (byPackage && PackageRule.selects(PackageRule.prefixOf(checkpointed.getName()), type.getName()))
                 || type.getNestHost() == checkpointed.getNestHost()
                 || (location.equals(location(type)) && !location.equals(location(Libraries.class)));
     }
@@ -110,14 +133,7 @@ final class Libraries {
 
         @Override
         public boolean writesContents() {
-            return Externalizable.class.isAssignableFrom(type)
-                    || Collection.class.isAssignableFrom(type)
-                    || Map.class.isAssignableFrom(type)
-                    || Stream.<Class<?>>iterate(
-                                    type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
-                            .flatMap(each -> Stream.of(each.getDeclaredMethods()))
-                            .anyMatch(each -> each.getName().equals("writeObject")
-                                    || each.getName().equals("writeReplace"));
+            return Libraries.writesContents(type);
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
+import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.nio.Buffer;
 import java.util.ArrayList;
@@ -62,6 +63,17 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
 
     static PartLayout of(Object object) {
         return object instanceof String ? IGNORED : LAYOUTS.get(object.getClass());
+    }
+
+    /** Returns the layout for a walk that copies the internals separately. Only a serialized form then needs them. */
+    PartLayout forWalk(Object object) {
+        return role != Role.UNWOVEN || (object instanceof Serializable && Libraries.writesContents(object.getClass()))
+                ? this
+                : new PartLayout(
+                        role,
+                        codecs.stream()
+                                .filter(each -> each != InternalsCodec.INSTANCE)
+                                .toList());
     }
 
     private static PartLayout examine(Class<?> type) {

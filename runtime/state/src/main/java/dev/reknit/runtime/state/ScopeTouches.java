@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The {@linkplain Touches touches} of one scope: one for each object, in the order of their positions in the log. */
 final class ScopeTouches {
@@ -26,6 +27,7 @@ final class ScopeTouches {
 
     private int coveredOwners;
     private long work;
+    private @Nullable Wrappers wrappers;
 
     ScopeTouches(UndoLog log) {
         this.log = log;
@@ -38,12 +40,12 @@ final class ScopeTouches {
     /** Whether an object needs no further copy. */
     boolean has(Object object) {
         Touch touch = byObject.get(object);
-        return touch != null && touch.recent != null;
+        return touch != null && touch.recent != null && !touch.isStale();
     }
 
     /** Copies an object unless it has a current copy. Returns whether a copy was made. */
     boolean add(Object object, PartLayout layout, boolean certain) {
-        Touch touch = byObject.get(object);
+        Touch touch = current(object);
         if (touch == null) {
             touch = new Touch(object, layout, certain, log.mark());
             append(touch);
@@ -51,6 +53,34 @@ final class ScopeTouches {
         }
         touch.certain |= certain;
         return touch.recent == null && watch(touch, touch.now());
+    }
+
+    /** Copies a part of a durable object that is not locked, unless it has a copy. */
+    void addUnlocked(Object part, PartLayout layout, UnlockedUse use) {
+        if (!contains(part)) {
+            Touch touch = new Touch(part, layout, true, log.mark());
+            touch.unlocked = use;
+            append(touch);
+            watch(touch, touch.before);
+        }
+    }
+
+    /** Returns the search for unlocked parts, which examines each wrapper once. */
+    Wrappers wrappers() {
+        if (wrappers == null) {
+            wrappers = new Wrappers();
+        }
+        return wrappers;
+    }
+
+    boolean contains(Object object) {
+        return byObject.containsKey(object);
+    }
+
+    /** Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. */
+    private @Nullable Touch current(Object object) {
+        Touch touch = byObject.get(object);
+        return touch == null || touch.isStale() ? null : touch;
     }
 
     private void append(Touch touch) {
@@ -123,6 +153,10 @@ final class ScopeTouches {
         for (Touch each : all) {
             each.restoreIdentity();
             if (each.reported || Touch.differs(each.before)) {
+                UnlockedUse use = each.unlocked;
+                if (use != null && !each.reported) {
+                    log.afterwards(() -> use.owner().watch(each.object));
+                }
                 TouchUndo.append(each, log);
             }
         }
@@ -151,7 +185,7 @@ final class ScopeTouches {
     void adopt(ScopeTouches inner) {
         for (Touch each : inner.all) {
             List<Saved<?, ?>> contents = each.recent;
-            Touch own = byObject.get(each.object);
+            Touch own = current(each.object);
             if (own == null) {
                 own = each;
                 own.recent = null;
@@ -175,7 +209,7 @@ final class ScopeTouches {
      */
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
-        restored.removeIf(each -> !each.certain);
+        restored.removeIf(each -> !each.certain || each.isStale());
         if (log.touches().isInJournaledCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
             restored.removeIf(each -> oldest.getOrDefault(each.object, Integer.MAX_VALUE) >= each.position);

@@ -2,9 +2,12 @@ package dev.reknit.runtime.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.reknit.runtime.internal.Internal;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,7 @@ public abstract class StateParts {
     private long searchCost;
     private boolean assumedOutside;
     private boolean joined;
+    private @Nullable List<WeakReference<StateParts>> asOwner;
 
     /** Whether an object belongs to a state. The constants are in increasing order of certainty that it belongs. */
     enum Membership {
@@ -72,6 +76,39 @@ public abstract class StateParts {
 
     /** Warns that the code at a place has caused this many objects and elements to be copied. */
     protected abstract void reportExpensive(String place, long size);
+
+    /** Returns whether a thread does the store's work, and makes no calls. */
+    @Internal
+    protected boolean isBackground(Thread thread) {
+        return false;
+    }
+
+    /** Has a part compared soon, because a call on another object has changed or restored it. Needs no lock. */
+    @Internal
+    protected void watch(Object part) {}
+
+    /** Lets calls on other objects find this state by one of its unmarked parts. */
+    @Internal
+    public final void own(Object part) {
+        if (asOwner == null) {
+            asOwner = List.of(new WeakReference<>(this));
+        }
+        PartOwners.add(part, asOwner);
+    }
+
+    /** Returns whether any state {@linkplain #own owns} an unmarked part. */
+    @Internal
+    public static boolean isAnyOwned() {
+        return PartOwners.isUsed();
+    }
+
+    /** Returns the durable objects that may {@linkplain #own own} a part; none if this thread has locked one of them. */
+    @Internal
+    public static List<Object> unlockedOwners(Object part) {
+        return PartOwners.unlocked(part).stream()
+                .flatMap(each -> Stream.ofNullable(each.root()))
+                .toList();
+    }
 
     final Membership membership(Object object) {
         if (isKnown(object)) {

@@ -38,6 +38,10 @@ final class Touch {
     @Nullable
     List<Saved<?, ?>> recent;
 
+    /** Null unless the object was copied without the lock of its owner. */
+    @Nullable
+    UnlockedUse unlocked;
+
     private final long mark;
 
     /** The result of {@link Keeper#callersClaim} when the object was touched. */
@@ -123,6 +127,11 @@ final class Touch {
         if (lock != null && object instanceof Tracked tracked && tracked.reknit$lock() != lock) {
             tracked.reknit$lock(lock);
         }
+    }
+
+    /** Returns whether restoring this copy could undo the change of another call. */
+    boolean isStale() {
+        return unlocked != null && unlocked.isOverlapped();
     }
 
     /** Returns a new copy of the object's current contents. */

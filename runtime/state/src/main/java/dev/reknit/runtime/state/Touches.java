@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.state.PartLayout.Role;
 import dev.reknit.runtime.state.PartWalk.Depth;
 import dev.reknit.runtime.state.StateParts.Membership;
@@ -114,6 +115,7 @@ final class Touches {
             return;
         }
         LogScope scope = log.scope(log.depth() - 1);
+        touchUnlocked(object, depth == Depth.ALL);
         // A library object is copied with its internals, once in a scope.
         boolean isWhole = depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
         if ((depth == Depth.OBJECT || isWhole) && (isCopied(scope, object) || scope.hasTouched(object))) {
@@ -141,6 +143,53 @@ final class Touches {
         } else {
             touchKept(view);
         }
+    }
+
+    /**
+     * Copies an unmarked part of a durable object that this atomic or journaled call has not locked, so that the commit
+     * finds its change.
+     *
+     * @param unwraps whether the object may instead be a collection or another {@linkplain Wrappers wrapper} of such parts
+     */
+    void touchUnlocked(@Nullable Object object, boolean unwraps) {
+        if (!PartOwners.isUsed()
+                || object == null
+                || !Wrappers.mayHoldUntracked(object)
+                || !(findOwners() || log.unit() != null)
+                || StateParts.isKnown(owners, object)
+                || isInJournaledCall()) {
+            return;
+        }
+        UndoLog paused = UndoLog.pause();
+        try {
+            if (!copyUnlocked(object) && unwraps) {
+                log.scope(log.depth() - 1).touches().wrappers().offer(object, Integer.MAX_VALUE, this::copyUnlocked);
+            }
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    /** Copies an object and the unmarked ones behind it, if it has an unlocked owner. Returns whether it has one. */
+    private boolean copyUnlocked(Object object) {
+        List<StateParts> found = PartOwners.unlocked(object);
+        Object root = found.isEmpty() ? null : found.get(0).root();
+        LogScope scope = log.scope(log.depth() - 1);
+        if (root != null && !scope.hasCopied(object) && !scope.touches().contains(object)) {
+            UnlockedUse use = UnlockedUse.begin(found.get(0), InstanceLock.of(root));
+            try {
+                new PartWalk(
+                                found,
+                                Depth.UNTRACKED,
+                                Set.of(),
+                                (part, layout, certain) -> scope.touches().addUnlocked(part, layout.forWalk(part), use))
+                        .from(object, true);
+            } catch (StateCaptureException changing) {
+                // Another thread is changing the part. A call that only reads it must not fail for that.
+                log.afterwards(() -> use.owner().watch(object));
+            }
+        }
+        return root != null;
     }
 
     /** Copies the parts to which an unwoven object or class has retained references. */

@@ -54,7 +54,11 @@ final class Wrappers {
      * @param takes returns true if it accepts an object, whose contents are then not searched
      */
     void offer(Object argument, Predicate<Object> takes) {
-        left = MAX_OBJECTS;
+        offer(argument, MAX_OBJECTS, takes);
+    }
+
+    void offer(Object argument, int limit, Predicate<Object> takes) {
+        left = limit;
         add(argument);
         for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
             if (!(CopyRules.isCopied(next) && takes.test(next))) {

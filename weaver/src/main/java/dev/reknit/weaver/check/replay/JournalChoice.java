@@ -13,8 +13,10 @@ import dev.reknit.weaver.check.state.UncapturableFields;
 import dev.reknit.weaver.check.state.UnsaveableState;
 import dev.reknit.weaver.check.state.UnsupportedState;
 import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.SerialForms;
@@ -61,7 +63,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
      */
     public static JournalChoice of(Subject durable, List<MethodModel> journaled, Problems problems) {
         JournalChoice choice = choose(durable, journaled);
-        List<String> rejected = durable.type().isWoven() ? List.of() : rejectedFields(durable, choice);
+        List<String> rejected = durable.type().isWoven() ? List.of() : checkFields(durable, choice, problems);
         rejected.forEach(each -> problems.error(durable, each));
         if (!choice.logsEffects() && declared(durable) == JournalMode.EFFECTS) {
             problems.error(
@@ -79,12 +81,16 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         return choice;
     }
 
-    /** Describes the fields with which a call would throw. */
-    private static List<String> rejectedFields(Subject durable, JournalChoice choice) {
-        List<String> unsupported = choice.logsEffects()
-                ? UnsupportedState.of(durable, stateClasses(durable)).certain()
-                : List.of();
-        return unsupported.isEmpty() ? UncapturableFields.of(durable) : unsupported;
+    /** Describes the fields with which a call would throw, and warns of those with which it might. */
+    private static List<String> checkFields(Subject durable, JournalChoice choice, Problems problems) {
+        if (choice.logsEffects()) {
+            UnsupportedState unsupported = UnsupportedState.of(durable, stateClasses(durable));
+            unsupported.doubtful().forEach(each -> problems.warning(WeaveCode.STATE_MAY_BE_UNSAVEABLE, durable, each));
+            if (!unsupported.certain().isEmpty()) {
+                return unsupported.certain();
+            }
+        }
+        return UncapturableFields.of(durable);
     }
 
     private static JournalMode declared(Subject durable) {
@@ -179,7 +185,33 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                         + "); give them values that can be saved, or make them @Ephemeral if they hold no data";
             }
         }
-        return UnsupportedState.of(durable, state).needsReplay();
+        UnsupportedState unsupported = UnsupportedState.of(durable, state);
+        String reason = unsupported.needsReplay();
+        return reason == null && unsupported.onceReplayed() ? untypedField(durable, state) : reason;
+    }
+
+    /**
+     * Describes a field whose type allows values that only replay can restore. Returns null if there is none, or if the
+     * class has methods with which it cannot have replayed.
+     */
+    private static @Nullable String untypedField(Subject durable, List<ClassModel> state) {
+        Application application = Application.of(durable.index(), durable.type().name());
+        for (ClassModel type : state) {
+            for (FieldModel each : type.fields()) {
+                String declared = each.signature() != null
+                        ? each.signature()
+                        : each.isFinal() ? each.descriptor().replaceFirst("^L.*", "") : each.descriptor();
+                if (each.role().isSaved()
+                        && application.has(type.name())
+                        && (declared.contains("Ljava/lang/Object;") || declared.contains("Ljava/io/Serializable;"))) {
+                    return ReplayFallback.accepts(durable)
+                            ? type.simpleName() + "." + each.name()
+                                    + " may hold values that cannot be saved; set journal = EFFECTS if it holds none, or else CALLS"
+                            : null;
+                }
+            }
+        }
+        return null;
     }
 
     private static List<ClassModel> stateClasses(Subject durable) {

@@ -2,9 +2,15 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
@@ -15,9 +21,11 @@ final class ConstructorCreations extends MethodVisitor {
     private final ClassModel type;
     private final List<Creation> found;
     private @Nullable String created;
+    private final Set<Label> skippedTo = new HashSet<>();
+    private boolean isAfterBranch;
 
-    /** A field, and the internal name of the class of its new object. */
-    record Creation(String field, String created) {}
+    /** A field, and the internal name of the class of its new object; conditional if a branch may skip the creation. */
+    record Creation(String field, String created, boolean isConditional) {}
 
     private ConstructorCreations(ClassModel type, List<Creation> found) {
         super(OpenedClassReader.ASM_API);
@@ -35,9 +43,51 @@ final class ConstructorCreations extends MethodVisitor {
         return found;
     }
 
+    /** Returns whether every object of a class has a value in a field, as far as the code of that class shows. */
+    static boolean isAlwaysSet(ClassModel type, String field, ClassIndex index) {
+        byte[] classFile = index.read(type.name());
+        List<MethodModel> methods = (classFile == null ? type : ClassModelReader.whole(classFile)).methods();
+        long writes = methods.stream()
+                .flatMap(each -> each.writes().stream())
+                .filter(each -> each.field().equals(field))
+                .count();
+        long creations = of(type, index).stream()
+                .filter(each -> each.field().equals(field) && !each.isConditional())
+                .count();
+        if (type.field(field).filter(FieldModel::isFinal).isEmpty()) {
+            return creations == writes
+                    && creations
+                            == methods.stream()
+                                    .filter(each -> each.name().equals("<init>"))
+                                    .count();
+        }
+        Initializer initializer = TransientInitializers.ofSaved(type, index).get(field);
+        return creations == writes || (initializer != null && initializer.endsInJdk());
+    }
+
+    @Override
+    public void visitJumpInsn(int opcode, Label label) {
+        skippedTo.add(label);
+    }
+
+    @Override
+    public void visitLabel(Label label) {
+        isAfterBranch |= skippedTo.remove(label);
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
+        if (opcode == Opcodes.RETURN) {
+            skippedTo.add(new Label()); // An early return skips all that follows.
+        } else if (opcode == Opcodes.ACONST_NULL) {
+            created = null;
+        }
+    }
+
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         created = name.equals("<init>") ? owner : null;
+        isAfterBranch = false;
     }
 
     @Override
@@ -51,7 +101,7 @@ final class ConstructorCreations extends MethodVisitor {
                 && created != null
                 && owner.equals(type.name())
                 && type.field(name).filter(State::has).isPresent()) {
-            found.add(new Creation(name, created));
+            found.add(new Creation(name, created, isAfterBranch || !skippedTo.isEmpty()));
         }
         created = null;
     }

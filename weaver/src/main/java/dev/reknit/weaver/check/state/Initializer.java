@@ -27,6 +27,13 @@ public record Initializer(List<Instruction> code) {
                 && (call.name().equals("offset") || call.name().startsWith("tick"));
     }
 
+    /** Returns whether the value comes from a factory of the JDK that belongs to the type of the field. */
+    boolean endsInJdk() {
+        return code.get(code.size() - 2).operand() instanceof Member call
+                && call.owner().startsWith("java/")
+                && call.descriptor().endsWith(")L" + call.owner() + ";");
+    }
+
     /** Returns whether the expression is {@code new Object()}. */
     boolean createsPlainObject() {
         return code.size() == 4 && code.get(0).equals(new Instruction(Opcodes.NEW, "java/lang/Object"));

@@ -11,7 +11,7 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Finds the fields of a durable class with which every call would throw, even if the class logs calls: those of a JDK
- * type that cannot be rolled back, such as {@code SecureRandom}, that are final or that a constructor sets to a new object.
+ * type that cannot be rolled back, such as {@code SecureRandom}, that always have a value.
  *
  * <p>Other fields of such a type can work by replay, and only get the warning that the class logs calls: a field that may
  * be null between calls, an argument, which may be an injected bean, and a field of a part, which a call need not copy.
@@ -28,7 +28,7 @@ public final class UncapturableFields {
                 if (State.has(each)
                         && declared.getSort() == Type.OBJECT
                         && JdkTypes.isUncapturable(declared.getInternalName())
-                        && isSetByConstructor(durable, type, each)) {
+                        && ConstructorCreations.isAlwaysSet(type, each.name(), durable.index())) {
                     String field = type.simpleName() + "." + each.name();
                     found.add(field + " is a " + Display.dotted(declared.getInternalName())
                             + ", which can be neither rolled back nor saved; " + Remedies.UNCAPTURABLE
@@ -37,12 +37,5 @@ public final class UncapturableFields {
             }
         }
         return found;
-    }
-
-    private static boolean isSetByConstructor(Subject durable, ClassModel type, FieldModel field) {
-        return field.isFinal()
-                ? !GivenObjects.isGiven(type, field)
-                : ConstructorCreations.of(type, durable.index()).stream()
-                        .anyMatch(each -> each.field().equals(field.name()));
     }
 }

@@ -24,32 +24,41 @@ import org.jspecify.annotations.Nullable;
  * a remedy.
  *
  * @param certain the fields with which a call would throw
+ * @param doubtful the fields with which a call would throw once they have a value
  * @param possible the fields that may hold a lambda, and the classes that need weaving
  * @param onceReplayed whether release 965233e2 selected replay for the class because of the type of a field
  */
-public record UnsupportedState(List<String> certain, List<String> possible, boolean onceReplayed) {
+public record UnsupportedState(
+        List<String> certain, List<String> doubtful, List<String> possible, boolean onceReplayed) {
 
     /** Examines a durable class, given the classes of its state that are saved field by field. */
     public static UnsupportedState of(Subject durable, List<ClassModel> state) {
         ClassIndex index = durable.index();
         if (!index.services(StateCodec.class.getName()).isEmpty()) {
-            return new UnsupportedState(List.of(), List.of(), false); // A codec may save any of them.
+            return new UnsupportedState(List.of(), List.of(), List.of(), false); // A codec may save any of them.
         }
         StateWalk walk = StateWalk.saved(durable.types());
         walk.object(durable.type());
         List<String> possible = new ArrayList<>();
         walk.obstacles().forEach(each -> possible.add(each.message()));
         Set<String> certain = new LinkedHashSet<>();
+        Set<String> doubtful = new LinkedHashSet<>();
         walk.unsupported().forEach((field, message) -> {
             if (!mayBeBean(durable, field)) {
-                certain.add(message);
+                String name = field.substring(field.indexOf('.') + 1);
+                boolean isSet = index.withSuperclasses(durable.type()).stream()
+                        .anyMatch(each ->
+                                each.field(name).isPresent() && ConstructorCreations.isAlwaysSet(each, name, index));
+                (isSet ? certain : doubtful).add(message);
             }
         });
         for (ClassModel each : state) {
             for (Creation creation : ConstructorCreations.of(each, index)) {
                 String problem = problem(each, creation, index, walk);
                 if (problem != null) {
-                    certain.add(problem);
+                    boolean isSet = ConstructorCreations.isAlwaysSet(each, creation.field(), index)
+                            && isAlwaysPresent(each, durable);
+                    (isSet ? certain : doubtful).add(problem);
                 }
             }
             String failure = index.origin(each.name()).isOutOfReach() && !Application.isWovenAsState(each)
@@ -65,14 +74,25 @@ public record UnsupportedState(List<String> certain, List<String> possible, bool
                 .filter(each -> state.contains(each) || !SerialForms.isOfLibrary(each, durable.type(), index))
                 .flatMap(each -> each.fields().stream())
                 .anyMatch(each -> State.has(each) && JdkTypes.onceSelectedReplay(each));
-        return new UnsupportedState(List.copyOf(certain), List.copyOf(possible), onceReplayed);
+        return new UnsupportedState(List.copyOf(certain), List.copyOf(doubtful), List.copyOf(possible), onceReplayed);
     }
 
     /** Returns why a class that may work by replay has to keep replaying; null if it does not. */
     public @Nullable String needsReplay() {
         return onceReplayed
-                ? Stream.concat(certain.stream(), possible.stream()).findFirst().orElse(null)
+                ? Stream.of(certain, doubtful, possible)
+                        .flatMap(List::stream)
+                        .findFirst()
+                        .orElse(null)
                 : null;
+    }
+
+    /** Returns whether a class is that of the durable object, or of a part that its constructor always creates. */
+    private static boolean isAlwaysPresent(ClassModel type, Subject durable) {
+        return durable.types().is(durable.type().name(), type.name())
+                || ConstructorCreations.of(durable.type(), durable.index()).stream()
+                        .anyMatch(each -> each.created().equals(type.name())
+                                && ConstructorCreations.isAlwaysSet(durable.type(), each.field(), durable.index()));
     }
 
     /** Returns whether a path is a final field that holds a constructor argument. Spring's beans there are not saved. */

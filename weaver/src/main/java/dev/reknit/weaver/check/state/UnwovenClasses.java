@@ -128,7 +128,8 @@ public final class UnwovenClasses {
                 || HELPERS.matcher(field.descriptor()).matches();
     }
 
-    private static boolean isReset(Initializer initializer) {
+    /** Returns whether an initializer assigns null, 0 or false. */
+    public static boolean isReset(Initializer initializer) {
         return initializer.code().stream().allMatch(each -> RESETTING.contains(each.opcode()));
     }
 

@@ -6,6 +6,7 @@ import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.function.Consumer;
@@ -27,6 +28,9 @@ public final class CallChanges implements ChangedObjects {
      * compared looks unchanged the next time.
      */
     private boolean anySoFar;
+
+    /** Whether the last read has met an object that may belong to another durable object. */
+    private boolean metForeign;
 
     /**
      * The code that wrote the undo log entries. It determines how copies of untracked parts among the entries are
@@ -96,6 +100,7 @@ public final class CallChanges implements ChangedObjects {
     /** Reads the undo log entries from index {@code from} on, and returns whether they contain a change. */
     public boolean read(Source of, UndoLog log, int from) {
         use(of);
+        metForeign = false;
         any = false;
         try {
             log.changedSince(from, this);
@@ -111,6 +116,11 @@ public final class CallChanges implements ChangedObjects {
         if (source != next) {
             source = next;
         }
+    }
+
+    /** Returns whether the entries of the last read may contain a change to another durable object. */
+    public boolean metForeign() {
+        return metForeign;
     }
 
     private void changedAnything() {
@@ -167,6 +177,7 @@ public final class CallChanges implements ChangedObjects {
     @Override
     public void copied(Object object) {
         refreshWatched(object);
+        noteIfForeign(object);
         if (!table.watch(object) && table.isNew(object)) {
             watchList.addCandidate(object);
         }
@@ -193,6 +204,12 @@ public final class CallChanges implements ChangedObjects {
         any |= source.assumesChange();
     }
 
+    private void noteIfForeign(Object object) {
+        metForeign |= object instanceof Marked marked
+                ? marked.reknit$mark() != 0 && !table.keeper().keeps(marked)
+                : StateParts.isAnyOwned() && !table.isKnown(object);
+    }
+
     private void refreshWatched(Object object) {
         if (source.hasRun()) {
             watchList.changedByCall(object);
@@ -204,6 +221,7 @@ public final class CallChanges implements ChangedObjects {
      * contain the part, since their own calls do not see the change.
      */
     private boolean isOurs(Object object) {
+        noteIfForeign(object);
         table.keeper().notifyOthers(object);
         if (!(object instanceof Marked marked) || table.keeper().keeps(marked)) {
             return true;

@@ -24,6 +24,9 @@ public interface CheckpointView {
     /** Compares the watched parts while the object is idle, and notifies the listener of changes. */
     void compareWhileIdle();
 
+    /** Continues the comparison of the parts that are no longer watched. Returns whether more steps remain. */
+    boolean compareDroppedStep();
+
     /**
      * Runs all detection mechanisms to find the changes since the last checkpoint file, and returns whether there are
      * any.

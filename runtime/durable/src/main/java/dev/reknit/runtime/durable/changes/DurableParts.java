@@ -3,11 +3,16 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.types.FixedObjects;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
+import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.store.IoThread;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +21,45 @@ import org.jspecify.annotations.Nullable;
  * unwoven code.
  */
 final class DurableParts extends StateParts {
+    private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return LibraryTypes.isUnwoven(Serializers.of(type)) && !LibraryTypes.isKnown(type);
+        }
+    };
+
     private final ObjectTable table;
     private final PendingChanges pending;
     private final StateBinding binding;
+    private final WatchList watchList;
+    private boolean hasUnwoven;
 
-    DurableParts(ObjectTable table, PendingChanges pending, StateBinding binding) {
+    DurableParts(ObjectTable table, PendingChanges pending, StateBinding binding, WatchList watchList) {
+        this.watchList = watchList;
         this.table = table;
         this.pending = pending;
         this.binding = binding;
+    }
+
+    /**
+     * Registers a new unmarked part, from the first one of an unwoven class on: the collections within such a part are
+     * unmarked too. Other states do not pay for the entries.
+     */
+    void numbered(Object part) {
+        hasUnwoven = hasUnwoven || UNWOVEN.get(part.getClass());
+        if (hasUnwoven && CopyRules.isCopied(part) && !FixedObjects.isFixed(part)) {
+            own(part);
+        }
+    }
+
+    @Override
+    protected boolean isBackground(Thread thread) {
+        return thread instanceof IoThread;
+    }
+
+    @Override
+    protected void watch(Object part) {
+        watchList.addRead(part);
     }
 
     @Override

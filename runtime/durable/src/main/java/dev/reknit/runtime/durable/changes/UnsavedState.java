@@ -78,7 +78,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         pending = new PendingChanges(table.keeper(), binding);
         watchList = new WatchList(table, binding);
         calls = new CallChanges(table, pending, watchList);
-        parts = new DurableParts(table, pending, binding);
+        parts = new DurableParts(table, pending, binding, watchList);
         verifications = new PendingVerifications(pending, binding);
         reflected = new ReflectedWrites(table, pending, verifications, watchList, binding);
         table.allow(object.types());
@@ -199,6 +199,11 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
+    public void numbered(Object part) {
+        parts.numbered(part);
+    }
+
+    @Override
     public void reordered(Object hashTable) {
         binding.mode().reordered(hashTable);
     }
@@ -248,6 +253,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             compareIfSmall(changed);
         }
         watchList.compareArguments(true, changed);
+        watchList.scheduleIfDropped();
         return watchList.hasHandedOut() && compareHandedOut(true, changed) && pending.mayHaveNewParts();
     }
 
@@ -273,6 +279,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         assert object().isLocked();
         verifications.advance(VERIFIED_BYTES);
         watchList.compareArguments(true, pending.foundOutside);
+        watchList.scheduleIfDropped();
         return compareHandedOutBeforeCall();
     }
 
@@ -299,6 +306,15 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             pending.markUnlogged();
             binding.listener().changedOutside();
         }
+    }
+
+    @Override
+    public boolean compareDroppedStep() {
+        assert object().isLocked();
+        if (!binding.mode().replaysCalls()) {
+            verifications.verifyRecord(pending.foundOutside);
+        }
+        return watchList.compareDroppedStep(pending);
     }
 
     private boolean compareHandedOut(boolean byCall, Consumer<Object> changed) {

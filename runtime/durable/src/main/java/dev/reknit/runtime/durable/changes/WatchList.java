@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *       <td>{@value #MAX_PER_THREAD} before the unit</td></tr>
  * </table>
  *
- * <p>Only a checkpoint finds the change of a dropped part. Guarded by the object's lock, unless stated otherwise.
+ * <p>Once a part was dropped, a background comparison of all untracked parts follows the calls, so a limit only delays a
+ * write. Guarded by the object's lock, unless stated otherwise.
  */
 public final class WatchList {
     private static final int MAX_HANDED_OUT = 64;
@@ -54,6 +56,9 @@ public final class WatchList {
 
     /** The limit on the elements of a part; a larger part takes too long to compare before each call. */
     private static final int MAX_ELEMENTS = 1 << 16;
+
+    /** The number of parts that a background comparison reads while calls wait. */
+    private static final int STEP = 1 << 10;
 
     /** Limits the warnings about changes that were found late, since each one searches the whole state. */
     private static final int MAX_SEARCHES = 3;
@@ -101,6 +106,12 @@ public final class WatchList {
 
     /** Whether another thread has read a part during a call. That thread may be working on behalf of the call. */
     private volatile boolean readDuringCall;
+
+    /** Whether a caller may hold a part that is not watched. */
+    private boolean hasDropped;
+
+    /** The position in the table below which the running background comparison continues; 0 if none is running. */
+    private int uncompared;
 
     private boolean suspended;
     private boolean reportedLarge;
@@ -284,10 +295,14 @@ public final class WatchList {
                 anyNew[0] |= table.changesUnnoticed(each);
             } else if (!withLarge && isLarge(each)) {
                 reportLarge(each);
+                hasDropped = true;
             } else {
                 (table.isChanged(each, false) ? changed : unchanged).accept(each);
             }
         });
+        if (byCall) {
+            scheduleIfDropped();
+        }
         return anyNew[0];
     }
 
@@ -433,7 +448,7 @@ public final class WatchList {
     }
 
     /** Keeps the newest entries that fit into the limits. */
-    private static void trim(Deque<Entry> entries, int maxCount, long maxBytes) {
+    private void trim(Deque<Entry> entries, int maxCount, long maxBytes) {
         int count = 0;
         long bytes = 0;
         for (int i = entries.size(); i > 0; i--) {
@@ -442,8 +457,39 @@ public final class WatchList {
                 entries.addFirst(each);
                 count++;
                 bytes += each.bytes;
+            } else if (!hasDropped) {
+                Object part = each.get();
+                hasDropped = part != null && table.isKnown(part);
             }
         }
+    }
+
+    /** Schedules the comparison that a call would have made without the limits. */
+    void scheduleIfDropped() {
+        if (hasDropped && !table.comparesLittle()) {
+            binding.listener().partWatched();
+        }
+    }
+
+    /** As {@link CheckpointView#compareDroppedStep}. */
+    boolean compareDroppedStep(PendingChanges pending) {
+        if (hasDropped) {
+            int end = uncompared == 0 ? Integer.MAX_VALUE : uncompared;
+            Consumer<Object> late = lateChangeReporter();
+            // A part that calls have changed may have an outdated fingerprint. It is left to the checkpoint if a false
+            // report would be costly, or would make other copies of the object appear to differ.
+            boolean hasCopies = binding.mode().replaysCalls()
+                    || binding.object().isMovable()
+                    || binding.object().hasReplicas();
+            Predicate<Object> skipped = part -> (hasCopies || isLarge(part)) && pending.isChangedSinceFile(part);
+            uncompared = table.compareRange(Math.max(0, end - STEP), end, skipped, part -> {
+                if (!pending.isChangedSinceFile(part) || !part.getClass().isArray()) {
+                    late.accept(part);
+                }
+                pending.foundOutside(part);
+            });
+        }
+        return uncompared > 0;
     }
 
     private static Set<Object> identitySet() {

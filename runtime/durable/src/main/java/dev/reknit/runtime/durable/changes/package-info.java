@@ -27,7 +27,11 @@
  *       <td>{@code WatchList} compares fingerprints</td><td>at the next call, or within seconds</td></tr>
  *   <tr><td>to any other untracked part</td>
  *       <td>{@code ObjectTable} compares fingerprints</td>
- *       <td>at the next checkpoint; in a small state, at the next call</td></tr>
+ *       <td>at the next checkpoint; in a small state, at the next call; once the {@code WatchList} has dropped a
+ *       part, seconds after each call</td></tr>
+ *   <tr><td>in a call on another object, to an unwoven part</td>
+ *       <td>the undo log copies the parts that {@code DurableParts} has registered</td>
+ *       <td>at the end of that call</td></tr>
  *   <tr><td>by reflection, outside of calls</td>
  *       <td>{@code ReflectedWrites} audits the whole state</td>
  *       <td>at the next checkpoint; in a large state, in the background</td></tr>

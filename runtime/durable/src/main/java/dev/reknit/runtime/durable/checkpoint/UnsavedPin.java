@@ -151,13 +151,23 @@ final class UnsavedPin {
         return object.store().writer().submit(() -> {
             Clock clock = object.store().environment().clock();
             long start = clock.nanoTime();
-            if (journal.betweenCalls(this::compareLocked)) {
+            if (journal.betweenCalls(this::compareLocked) && compareDropped()) {
                 comparisonNanos = clock.nanoTime() - start;
             } else {
                 partWatched();
             }
             Reference.reachabilityFence(self);
         });
+    }
+
+    /** Compares the parts that the watch list has dropped. Returns false if calls have kept the lock busy. */
+    private boolean compareDropped() {
+        boolean[] isDone = {false};
+        while (journal.betweenCalls(() -> {
+            isDone[0] = !object.isReady() || !journal.forCheckpoint().compareDroppedStep();
+            return !isDone[0];
+        })) {}
+        return isDone[0];
     }
 
     private boolean compareLocked() {

@@ -99,6 +99,9 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         if (lastCallChanged) {
             unsaved().pending().markFileStale();
         }
+        if (unsaved().calls().metForeign()) {
+            OtherOwners.commitAfter(method, unsaved(), log, from);
+        }
         calls++;
         // A call without changes waits until the earlier records are durable, since its result may depend on them.
         long position = records.last();

@@ -12,6 +12,7 @@ import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Verification;
@@ -63,6 +64,9 @@ public final class UnitChanges implements ChangedObjects {
      * @throws IllegalStateException if one of the objects is not saved
      */
     public static void join(AtomicUnit unit, UndoLog log) {
+        if (StateParts.isAnyOwned()) {
+            OtherOwners.lock(unit, log);
+        }
         UnitChanges found = new UnitChanges(unit);
         UnlockedParts.check(unit, log, found.locked);
         log.changedSince(0, found);

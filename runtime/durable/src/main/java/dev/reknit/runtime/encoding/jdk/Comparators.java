@@ -31,7 +31,7 @@ final class Comparators {
                 "java.util.Collections.reverseOrder",
                 "",
                 (order, to) -> {},
-                from -> Collections::reverseOrder,
+                from -> from::reverse,
                 Collections.reverseOrder(String.CASE_INSENSITIVE_ORDER));
         ofAnother(
                 "java.util.Comparator.nullsFirst",
@@ -121,7 +121,11 @@ final class Comparators {
                         fields + "=of Ljava/util/Comparator;",
                         (order, to) -> {
                             write.accept(order, to);
-                            to.putReference(inner(order));
+                            if (order.getClass() == REVERSED) {
+                                ConstructorValues.putReversed(order, to);
+                            } else {
+                                to.putReference(inner(order));
+                            }
                         },
                         from -> cast(make.apply(from).apply(other(from))),
                         (made, from) -> {}));

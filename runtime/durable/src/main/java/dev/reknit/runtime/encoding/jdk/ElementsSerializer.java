@@ -97,7 +97,7 @@ public final class ElementsSerializer extends Serializer {
         Collection<@Nullable Object> collection = (Collection<@Nullable Object>) made;
         int count = index;
         while (!from.atEnd() && !(asks && from.mustWait())) {
-            add(collection, from.takeReference());
+            add(collection, from.takeElement(made));
             count++;
         }
         return count;

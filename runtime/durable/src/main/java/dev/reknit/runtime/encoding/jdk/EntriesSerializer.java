@@ -78,7 +78,7 @@ public final class EntriesSerializer extends Serializer {
         Map<@Nullable Object, @Nullable Object> map = cast(made);
         int count = index;
         while (!from.atEnd() && !from.mustWait()) {
-            map.put(from.takeReference(), from.takeMapValue());
+            map.put(from.takeElement(made), from.takeMapValue());
             count++;
         }
         return count;

@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.jdk.LegacySerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
@@ -166,6 +167,9 @@ final class ConstructedObjects {
                 }
                 afterFinals.add(() -> replaceElements(slot, there));
             }
+        } else if (there instanceof Record && type.descriptor.kind() == Kind.OBJECT && !type.descriptor.isFixed()) {
+            throw new StateReadException("A final field leads to a record, and the saved state has a mutable " + name
+                    + " for it. Make the field not final" + FinalFields.OR_RECOVER);
         } else if (type.descriptor.isFixed() && fixed.leadsToChange(slots.number(slot))) {
             boolean isAlike = today instanceof ImmutableCollectionSerializers
                     ? today.descriptor().contents() == type.descriptor.contents()

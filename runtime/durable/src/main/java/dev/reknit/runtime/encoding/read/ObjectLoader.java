@@ -236,10 +236,8 @@ public final class ObjectLoader implements ReadContext {
         return constructed;
     }
 
-    private boolean canResolve(ByteInput in) {
-        return ConstructorValues.resolve(
-                        new ConstructorValues.Name(in.text(), in.text(), in.signedInt()), types, constructed)
-                != null;
+    private boolean canResolve(ConstructorValues.Name name) {
+        return ConstructorValues.resolve(name, types, constructed) != null;
     }
 
     @Override
@@ -349,7 +347,10 @@ public final class ObjectLoader implements ReadContext {
     public Serializer serializer(StoredClass type) {
         Serializer serializer = ResolvedClass.of(type).serializer(types);
         if (serializer instanceof UnknownSerializer && !lenient) {
-            throw types.unknown(type.descriptor.name());
+            serializer = ResolvedClass.of(type).searchAgain(types);
+            if (serializer instanceof UnknownSerializer) {
+                throw types.unknown(type.descriptor.name());
+            }
         }
         return serializer;
     }
@@ -460,18 +461,28 @@ public final class ObjectLoader implements ReadContext {
         finals.complete();
         eager.forEachBroken(given, collapsed::add);
         List<Object> recovered = new ArrayList<>();
+        BitSet evolved = new BitSet(0);
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
             if (made != null && Settling.concerns(made) && !owners.get(i) && !settled.get(i)) {
                 settled.set(i);
                 Settling settling = Settling.of(made.getClass());
                 converted |= settling.convert(made, given.get(i));
+                evolved.set(
+                        i,
+                        notifies
+                                && !given.get(i)
+                                && underWay.get(i)
+                                && ResolvedClass.of(typeOf(i)).mapping() != null);
                 if (notifies && made != root && settling.asks()) {
                     recovered.add(made);
                 }
             }
         }
         recovered.forEach(Settling::recovered);
+        for (int i = evolved.nextSetBit(0); i >= 0; i = evolved.nextSetBit(i + 1)) {
+            ResolvedClass.of(typeOf(i)).reportUnset(Objects.requireNonNull(slots.objects[i]));
+        }
     }
 
     /** Loads the fields and contents of the objects created so far. */

@@ -33,11 +33,11 @@ import java.util.function.Predicate;
 final class UnknownParts {
     private final StoredGraph stored;
     private final StateTypes types;
-    private final Predicate<ByteInput> canResolve;
+    private final Predicate<ConstructorValues.Name> canResolve;
     private final BitSet decided = new BitSet(0);
     private final BitSet unknown = new BitSet(0);
 
-    UnknownParts(StoredGraph stored, StateTypes types, Predicate<ByteInput> canResolve) {
+    UnknownParts(StoredGraph stored, StateTypes types, Predicate<ConstructorValues.Name> canResolve) {
         this.canResolve = canResolve;
         this.stored = stored;
         this.types = types;
@@ -134,8 +134,8 @@ final class UnknownParts {
             return index < type.descriptor.constants().size()
                     && constants.find(type.descriptor.constants().get(index)) == null;
         }
-        if (serializer == ConstructorValues.SERIALIZER) {
-            return !canResolve.test(in);
+        if (serializer.type() == ConstructorValues.Name.class) {
+            return !canResolve.test(ConstructorValues.read(type.descriptor, in));
         }
         for (int left = type.descriptor.kind() == Kind.CODEC ? in.countOfWhatIsLeft() : 0; left > 0; left--) {
             stored.scan().skip('L', in, null);

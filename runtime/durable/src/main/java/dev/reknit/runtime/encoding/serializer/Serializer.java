@@ -26,6 +26,8 @@ public abstract class Serializer {
     /** Whether the class is a comparator or clock from outside the JDK, which may be saved by the name of a field. */
     public final boolean isComparatorOrClock;
 
+    public final boolean isComparator;
+
     private final Class<?> type;
     private final List<Shape> shapes;
     private final Descriptor descriptor;
@@ -41,6 +43,7 @@ public abstract class Serializer {
     public Serializer(Class<?> type, List<Shape> shapes, Descriptor descriptor) {
         this.isComparatorOrClock = type.getClassLoader() != null
                 && (Comparator.class.isAssignableFrom(type) || InstantSource.class.isAssignableFrom(type));
+        this.isComparator = Comparator.class.isAssignableFrom(type);
         this.type = type;
         this.shapes = shapes;
         this.descriptor = descriptor;

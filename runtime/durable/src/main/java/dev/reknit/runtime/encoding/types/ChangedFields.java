@@ -6,9 +6,13 @@ import dev.reknit.runtime.encoding.serializer.UnknownFields;
 import dev.reknit.runtime.encoding.stored.Scan;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.FieldRole;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of one object whose class has changed since it was written. Not thread-safe. */
@@ -44,7 +48,25 @@ public final class ChangedFields {
                     + today.name() + ", which is of type " + today.type() + " now. Give it the type it had: "
                     + then.type() + '.');
         }
+        if (value != null
+                && then.letter() == 'L'
+                && Conversion.letter(today.type()) == 'L'
+                && !then.type().equals(today.type())
+                && !isInstance(value.getClass(), today.type())) {
+            throw new StateReadException(
+                    "The field " + type.descriptor.name() + '.' + today.name() + " has the type "
+                            + Conversion.name(today.type()) + " now, but its saved value is a "
+                            + Serializers.of(value).descriptor().name()
+                            + ". Give the field its old type again, or a common supertype, such as Collection for Set and List; or add a field of the new type, and fill it in an @AfterRecovery method.");
+        }
         return Conversion.to(Conversion.letter(today.type()), value, today);
+    }
+
+    private static boolean isInstance(@Nullable Class<?> type, String descriptor) {
+        return type != null
+                && (type.descriptorString().equals(descriptor)
+                        || isInstance(type.getSuperclass(), descriptor)
+                        || Stream.of(type.getInterfaces()).anyMatch(each -> isInstance(each, descriptor)));
     }
 
     public Number takeNumber(StateReader in) {
@@ -77,20 +99,29 @@ public final class ChangedFields {
         next = mapping.finals();
     }
 
-    /** Retains the stored fields that match no current field. */
+    /** Retains the stored fields that match no current field, except those that are ephemeral now. */
     public void keepUnknown(Object owner, StateReader in) {
         if (mapping.unknown().length == 0) {
             return;
         }
         List<UnknownFields.Kept> fields = new ArrayList<>();
-        @Nullable Object[] values = new @Nullable Object[mapping.unknown().length];
-        for (int i = 0; i < values.length; i++) {
-            Shape.Field field = mapping.stored().get(mapping.unknown()[i]);
-            in.at = places[mapping.unknown()[i]];
-            values[i] = in.boxed(field.letter());
-            fields.add(new UnknownFields.Kept(levelOf(field), field));
+        List<@Nullable Object> values = new ArrayList<>();
+        for (int each : mapping.unknown()) {
+            Shape.Field field = mapping.stored().get(each);
+            Field now = ResolvedClass.of(type).unsaved(field);
+            in.at = places[each];
+            if (now != null && UnsavedFields.isAssumedTransient(now)) {
+                if (!UnsavedFields.isDefault(now, in.boxed(field.letter()))) {
+                    throw UnsavedFields.undeclared(now);
+                }
+            } else if (now == null || DeclaredField.role(now) != FieldRole.EPHEMERAL) {
+                values.add(in.boxed(field.letter()));
+                fields.add(new UnknownFields.Kept(levelOf(field), field));
+            }
         }
-        UnknownFields.keep(owner, List.copyOf(fields), values);
+        if (!fields.isEmpty()) {
+            UnknownFields.keep(owner, List.copyOf(fields), values.toArray());
+        }
     }
 
     private String levelOf(Shape.Field field) {

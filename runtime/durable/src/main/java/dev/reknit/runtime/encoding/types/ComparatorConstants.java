@@ -60,6 +60,11 @@ public final class ComparatorConstants {
         return name.index() < 0;
     }
 
+    /** Returns whether a comparator is the JDK's wrapper that reverses another. */
+    public static boolean isReversing(Object order) {
+        return order.getClass() == REVERSING;
+    }
+
     /** Returns the name of a comparator; null if no constant holds it. */
     public static @Nullable Name find(Object comparator, @Nullable StateTypes types) {
         Set<Class<?>> owners = new LinkedHashSet<>();
@@ -125,7 +130,7 @@ public final class ComparatorConstants {
             if (order == null || index == CONSTANT) {
                 return order;
             }
-            return order.getClass() == REVERSING ? order.reversed() : null;
+            return isReversing(order) ? order.reversed() : null;
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
         }

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
@@ -11,7 +9,6 @@ import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
-import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
@@ -19,7 +16,6 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +32,6 @@ public final class FieldsSerializer extends Serializer {
 
     private final int finals;
     private volatile @Nullable Boolean constants;
-    private volatile boolean reportedUnset;
 
     FieldsSerializer(Class<?> type) {
         this(type, levels(type).stream().map(each -> shape(each, type)).toList());
@@ -99,21 +94,6 @@ public final class FieldsSerializer extends Serializer {
                     "The saved state has a " + type().getName() + " with the fields " + mapping.lost()
                             + ", which this version of the class has replaced. " + LibraryTypes.UPGRADE_REMEDY
                             + " If the class is yours, give a renamed field @FormerNames, or weave its module as state.");
-        }
-        if (mapping != null && !reportedUnset && !LibraryTypes.isKnown(type())) {
-            reportUnset(mapping);
-        }
-    }
-
-    /** Reports the transient and final fields without a saved value, which only a woven class initializes. */
-    private void reportUnset(FieldMapping mapping) {
-        String unset = IntStream.range(0, fields.size())
-                .filter(each -> mapping.sources()[each] < 0 && (each < finals || !Settling.isSaved(fields.get(each))))
-                .mapToObj(each -> fields.get(each).getName())
-                .collect(Collectors.joining(", "));
-        if (!unset.isEmpty()) {
-            reportedUnset = true;
-            Environment.current().publish(RuntimeCode.RECOVERY_FIELDS_UNSET.with(type().getName(), unset));
         }
     }
 

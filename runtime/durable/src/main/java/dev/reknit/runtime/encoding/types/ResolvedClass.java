@@ -7,10 +7,12 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import java.lang.reflect.Field;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The current serializer of a {@link StoredClass}, and the mapping of its fields. Not thread-safe. */
@@ -19,6 +21,8 @@ public final class ResolvedClass {
     private @Nullable Serializer serializer;
     private @Nullable FieldMapping mapping;
     private @Nullable StoredClass opaque;
+    private @Nullable Map<Shape.Field, Field> unsaved;
+    private @Nullable List<Field> uninitialized;
 
     /** The constants of an enum that have been read, by their index in the descriptor; null before the first. */
     private @Nullable Object @Nullable [] constants;
@@ -83,20 +87,48 @@ public final class ResolvedClass {
         return known;
     }
 
+    /** Resolves a missing class again, after a search for its successor. */
+    public Serializer searchAgain(StateTypes types) {
+        types.searchRenamed();
+        serializer = null;
+        return serializer(types);
+    }
+
     /** Returns the stored fields that match no current field, except those that the class now declares ephemeral. */
     public List<String> unknownFields() {
         if (mapping == null || serializer == null || mapping.unknown().length == 0) {
             return List.of();
         }
-        List<String> names = new ArrayList<>(mapping.lost());
-        for (Class<?> level : FieldsSerializer.levels(serializer.type())) {
-            for (Field each : level.getDeclaredFields()) {
-                if (each.isAnnotationPresent(Ephemeral.class)) {
-                    names.remove(each.getName());
-                }
-            }
+        return IntStream.of(mapping.unknown())
+                .mapToObj(descriptor.fields()::get)
+                .filter(each -> {
+                    Field now = unsaved(each);
+                    return now == null
+                            || !(now.isAnnotationPresent(Ephemeral.class) || UnsavedFields.isAssumedTransient(now));
+                })
+                .map(Shape.Field::name)
+                .toList();
+    }
+
+    /** Returns the field that has the name of a stored one, but is no longer saved; null if there is none. */
+    @Nullable
+    Field unsaved(Shape.Field stored) {
+        if (unsaved == null) {
+            unsaved = serializer == null ? Map.of() : UnsavedFields.successors(descriptor, serializer.type());
         }
-        return names;
+        return unsaved.get(stored);
+    }
+
+    /** Reports the added fields of an object that recovery has created, if their initializers would have set them. */
+    public void reportUnset(Object made) {
+        if (mapping != null
+                && (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer)
+                && serializer.type() == made.getClass()) {
+            if (uninitialized == null) {
+                uninitialized = UnsavedFields.added(mapping, serializer);
+            }
+            UnsavedFields.reportUnset(uninitialized, made);
+        }
     }
 
     /** Returns an enum constant by the index of its name in the descriptor. */

@@ -11,10 +11,12 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -115,6 +117,11 @@ class HandedOutTest {
         @Journaled
         void sync() {}
 
+        @Journaled
+        void grow(int count) {
+            IntStream.range(0, count).forEach(any -> rows.add(new String[] {"a"}));
+        }
+
         String[] row(int which) {
             return rows.get(which);
         }
@@ -164,6 +171,37 @@ class HandedOutTest {
                     return copy;
                 },
                 copy -> copy.get(1)[0] = "changed");
+    }
+
+    /** The changes begin long after the parts were obtained, and are spread over several steps of the comparison. */
+    @Test
+    void partsBeyondTheLimits_areSavedSecondsAfterTheNextCall() {
+        VirtualTime time = VirtualTime.manual();
+        World before = new World(World.open(disk.open()), time);
+        Shop shop = new Shop();
+        shop.grow(2_500);
+        checkpointAndLookAgain(shop);
+        List<String[]> rows = shop.firstRows(2_500);
+        shop.sync();
+        idle(shop, time);
+        for (int i = 0; i < rows.size(); i += 100) {
+            rows.get(i)[0] = "paid";
+            shop.sync();
+        }
+        idle(shop, time);
+        String live = shop.toString();
+        before.crash(disk, NOTHING_UNSAFE_KEPT);
+
+        try (World ignored = new World(disk)) {
+            assertThat(new Shop()).hasToString(live);
+        }
+    }
+
+    private static void idle(Shop shop, VirtualTime time) {
+        for (int second = 0; second < 20; second++) {
+            time.advance(Duration.ofSeconds(1));
+            DurableObject.of(shop).store().submit(() -> {}).join();
+        }
     }
 
     @Test

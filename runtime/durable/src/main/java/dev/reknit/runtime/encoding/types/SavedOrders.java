@@ -1,0 +1,47 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.RuntimeCode;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns if the name of a wrapped lambda, as earlier releases stored it, gives a collection another order. The order of
+ * the saved elements alone proves nothing, since merging checkpoints appends the added ones. Not thread-safe.
+ */
+public final class SavedOrders {
+    private @Nullable Object examined;
+    private boolean isReported;
+
+    /** Checks the next saved element or key, before it is added to its collection. */
+    @SuppressWarnings("unchecked") // The comparator accepts the elements of its collection.
+    public void check(Object collection, @Nullable Object next) {
+        if (isReported || collection == examined) {
+            return;
+        }
+        Comparator<?> order = null;
+        Object earlier = null;
+        if (collection instanceof SortedSet<?> set && !set.isEmpty()) {
+            order = set.comparator();
+            earlier = set.last();
+        } else if (collection instanceof SortedMap<?, ?> map && !map.isEmpty()) {
+            order = map.comparator();
+            earlier = map.lastKey();
+        } else if (collection instanceof PriorityQueue<?> queue && !queue.isEmpty()) {
+            order = queue.comparator();
+            earlier = queue.peek();
+        }
+        if (order != null && next != null && ((Comparator<@Nullable Object>) order).compare(earlier, next) > 0) {
+            examined = collection;
+            isReported = WholeComparators.isReassembled(order);
+            if (isReported) {
+                Environment.current()
+                        .publish(RuntimeCode.RECOVERY_ORDER_CHANGED.with(
+                                next.getClass().getName()));
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.fields.DeclaredField;
+import dev.reknit.runtime.state.fields.FieldRole;
+import dev.reknit.runtime.state.fields.PackageRule;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Examines the fields that only one of a stored class and its current version saves. Thread-safe. */
+final class UnsavedFields {
+    /** The constant with the names of the fields that the constructors of a woven class initialize. */
+    private static final String INITIALIZED = "reknit$initialized";
+
+    private static final ClassValue<Set<Field>> REPORTED = new ClassValue<>() {
+        @Override
+        protected Set<Field> computeValue(Class<?> type) {
+            return ConcurrentHashMap.newKeySet();
+        }
+    };
+
+    private UnsavedFields() {}
+
+    /** Maps stored fields, by identity, to the unsaved fields that have their names now. */
+    static Map<Shape.Field, Field> successors(Descriptor stored, Class<?> type) {
+        Map<Shape.Field, Field> found = new IdentityHashMap<>();
+        List<Field> unsaved = FieldsSerializer.levels(type).stream()
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .filter(each -> CapturableTypes.role(each, type).isLeftToApplication())
+                .toList();
+        for (Shape.Field field : stored.fields()) {
+            unsaved.stream()
+                    .filter(each -> each.getName().equals(field.name())
+                            || EnumSerializer.formerNames(each).contains(field.name()))
+                    .forEach(each -> found.put(field, each));
+        }
+        return found;
+    }
+
+    /** Returns whether a field is unsaved only because the {@link PackageRule} has had its class woven. */
+    static boolean isAssumedTransient(Field field) {
+        return DeclaredField.role(field) == FieldRole.TRANSIENT
+                && constant(field.getDeclaringClass(), PackageRule.MARK) != null;
+    }
+
+    /** Creates the failure for a stored value of an {@linkplain #isAssumedTransient assumed} field. */
+    static StateReadException undeclared(Field field) {
+        Class<?> type = field.getDeclaringClass();
+        return new StateReadException(
+                "The saved state has a value for the transient field " + type.getName() + '.' + field.getName()
+                        + ", whose class the agent weaves because of its package. To recover the value, add the agent option exclude="
+                        + type.getName() + ", or state=none for all such classes. If the field is not state, add state="
+                        + constant(type, PackageRule.MARK) + ", or mark it @Ephemeral to erase the value.");
+    }
+
+    /** Returns the added fields that have an initializer. In an unwoven class, any field may have one. */
+    static List<Field> added(FieldMapping mapping, Serializer serializer) {
+        return IntStream.range(0, mapping.sources().length)
+                .filter(each -> mapping.sources()[each] < 0)
+                .mapToObj(serializer::field)
+                .filter(each -> !Shape.isWoven(each.getDeclaringClass())
+                        || List.of(Objects.requireNonNullElse(constant(each.getDeclaringClass(), INITIALIZED), "")
+                                        .split(",", -1))
+                                .contains(each.getName()))
+                .toList();
+    }
+
+    /** Reports those of some fields that are null, 0 or false in an object, once for each class. */
+    static void reportUnset(List<Field> fields, Object made) {
+        Set<Field> reported = REPORTED.get(made.getClass());
+        List<String> names = new ArrayList<>(0);
+        for (Field each : fields) {
+            if (!reported.contains(each) && isDefault(each, Instances.get(each, made)) && reported.add(each)) {
+                names.add(each.getName());
+            }
+        }
+        if (!names.isEmpty()) {
+            Environment.current()
+                    .publish(RuntimeCode.RECOVERY_FIELDS_UNSET.with(
+                            made.getClass().getName(), String.join(", ", names)));
+        }
+    }
+
+    static boolean isDefault(Field field, @Nullable Object value) {
+        return Objects.equals(value, Array.get(Array.newInstance(field.getType(), 1), 0));
+    }
+
+    private static @Nullable String constant(Class<?> type, String name) {
+        try {
+            Field constant = type.getDeclaredField(name);
+            constant.setAccessible(true);
+            return (String) constant.get(null);
+        } catch (ReflectiveOperationException none) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.libraries.Program.Way;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Projects of several jars that do not set {@code state}. */
+@Tag("integration")
+class PackageRuleTest {
+    private static final String MAIN = "com.acme.app.Site";
+    private static final String USER = """
+            package com.acme.domain;
+            public class User {
+                private int logins;
+                private transient String password;
+                public void logIn() { logins++; password = "secret"; }
+                public String toString() { return logins + " " + password; }
+            }
+            """;
+    private static final String SITE = """
+            package com.acme.app;
+            import com.acme.domain.User;
+            @Checkpointed
+            public class Site {
+                private User user = new User();
+                @Journaled void logIn() { user.logIn(); }
+                public static void main(String[] arguments) {
+                    Site site = new Site();
+                    if (arguments.length > 0) site.logIn();
+                    System.out.println(site.user);
+                    Runtime.getRuntime().halt(0);
+                }
+            }
+            """;
+
+    @TempDir
+    Path folder;
+
+    /** The release ran this program under its agent, with an argument. */
+    @Test
+    void storedTransientValue_isRejectedUntilAnOptionDecides() throws Exception {
+        EarlierStoresTest.unpack("5b2a88de-transient", folder);
+        Project project =
+                new Project(Way.AGENT, folder).byPackage().module(USER).module(SITE);
+
+        assertThatThrownBy(() -> project.run(MAIN))
+                .hasMessageContainingAll(
+                        "User.password", "exclude=com.acme.domain.User", "state=none", "state=com.acme.*")
+                .hasMessageNotContaining("secret");
+        assertThat(project.options("-Dreknit.agent.state=none").run(MAIN)).containsExactly("1 secret");
+        if (Boolean.getBoolean("reknit.slow")) {
+            assertThat(project.options("-Dreknit.agent.state=com.acme.*").run(MAIN))
+                    .containsExactly("1 null");
+            assertThat(project.options("-Dreknit.agent.exclude=com.acme.domain.User")
+                            .run(MAIN))
+                    .containsExactly("1 secret");
+        }
+    }
+
+    @Test
+    void transientFieldOfAnotherModule_isNotRolledBack_ifNothingIsDurable() throws Exception {
+        Project project = new Project(Way.BUILD, folder).module(USER).module("""
+            package com.acme.app;
+            public class Site {
+                final com.acme.domain.User user = new com.acme.domain.User();
+                @Checkpointed void logIn() { user.logIn(); throw new ArithmeticException(); }
+                public static void main(String[] arguments) {
+                    Site site = new Site();
+                    try { site.logIn(); } catch (ArithmeticException expected) { System.out.println(site.user); }
+                }
+            }
+            """);
+
+        assertThat(project.problems()).isEmpty();
+        assertThat(project.report()).contains("not state: com.acme.domain.User.password");
+        assertThat(project.run(MAIN)).containsExactly("0 secret");
+    }
+}
