@@ -239,7 +239,7 @@ final class ClusterStore implements ReplicatedStore {
             admission.step(all);
             protocol.negotiate(node.leads() && state.protocol() < Protocol.NEWEST ? reports.withListeners(all) : all);
         }
-        return health.isCaughtUp();
+        return health.isReady();
     }
 
     /**
@@ -249,7 +249,7 @@ final class ClusterStore implements ReplicatedStore {
     private void checkMemberList() {
         if (!memberListChecked
                 && node.member() != null
-                && (health.isCaughtUp() || (monitor.hasOutage() && !isForming()))) {
+                && (health.isReady() || (monitor.hasOutage() && !isForming()))) {
             memberListChecked = true;
             monitor.compareMembers(node.peers());
         }

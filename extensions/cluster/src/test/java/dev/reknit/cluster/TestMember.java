@@ -200,12 +200,16 @@ public final class TestMember implements AutoCloseable {
 
     /** Gives it another build of the class {@code Postage}, before that is loaded. */
     TestMember postage(int cents) {
-        String file = PACKAGE.replace('.', '/') + "Postage.class";
-        try (InputStream from = classes.getResourceAsStream(file)) {
+        return edit("Postage", "Postage", "0010", "%04d".formatted(cents));
+    }
+
+    /** Gives it a class that is made from a template by replacing a text with one of the same length. */
+    TestMember edit(String type, String template, String text, String replacement) {
+        String file = PACKAGE.replace('.', '/') + type + ".class";
+        try (InputStream from = classes.getResourceAsStream(file.replace(type, template))) {
             String bytes = new String(from.readAllBytes(), StandardCharsets.ISO_8859_1);
             Files.createDirectories(edited.resolve(file).getParent());
-            Files.writeString(
-                    edited.resolve(file), bytes.replace("0010", "%04d".formatted(cents)), StandardCharsets.ISO_8859_1);
+            Files.writeString(edited.resolve(file), bytes.replace(text, replacement), StandardCharsets.ISO_8859_1);
             return this;
         } catch (IOException e) {
             throw new AssertionError(e);
@@ -221,18 +225,23 @@ public final class TestMember implements AutoCloseable {
     }
 
     /** Counts the requests of a kind that it gets over the network from now on. */
-    @SuppressWarnings("unchecked")
     AtomicLong count(Request request) throws ReflectiveOperationException {
+        AtomicLong count = new AtomicLong();
+        before(request, () -> count.addAndGet(Context.current() == Context.ROOT ? 0 : 1));
+        return count;
+    }
+
+    /** Runs a task before each request of a kind is answered. */
+    @SuppressWarnings("unchecked")
+    void before(Request request, Runnable task) throws ReflectiveOperationException {
         Object service = field(node(), "service").get(node());
         var handlers =
                 (Map<Request, Wire.Reader<Object>>) field(service, "answers").get(service);
         Wire.Reader<Object> handler = handlers.get(request);
-        AtomicLong count = new AtomicLong();
         handlers.put(request, from -> {
-            count.addAndGet(Context.current() == Context.ROOT ? 0 : 1);
+            task.run();
             return handler.read(from);
         });
-        return count;
     }
 
     /** Makes it the leader. */

@@ -304,7 +304,10 @@ class ThreeMembersTest {
                 .hasRootCauseInstanceOf(StackOverflowError.class);
         assertThatThrownBy(all.get(1)::changes).isInstanceOf(StateRecoveryException.class);
         assertThat(MEMBERS.get(0).meter("stopped")).isEqualTo(1);
-        assertThat(operator.isReady()).isFalse();
+        assertThat(operator.isHealthy()).isFalse();
+        for (TestMember each : MEMBERS) {
+            each.awaitReady();
+        }
         assertThat(operator.getProblem()).contains("update this one", "restart it", "skip");
         long index =
                 Long.parseLong(operator.getMembers().get(0).problem().replaceAll(".*reknit cluster PID skip ", ""));

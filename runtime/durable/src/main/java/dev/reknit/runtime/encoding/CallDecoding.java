@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.internal.Internal;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,5 +48,11 @@ public final class CallDecoding {
         }
         return graph.arguments(
                 bytes, from, to, call.shape, today.shapes().get(0).fields(), there);
+    }
+
+    /** Returns whether the arguments of the last call had a field that their current classes lack. */
+    @Internal
+    public boolean hasSkippedField() {
+        return graph.hasSkippedField();
     }
 }

@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.FieldNotes;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.commands.CurrentCall;
 import dev.reknit.runtime.journal.commands.Entry;
@@ -249,6 +250,14 @@ public final class OrderedCalls {
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
+    }
+
+    /**
+     * Returns whether this version of the application has read every field in the arguments of the last {@link #run}.
+     */
+    @Internal
+    public boolean hasReadAllArguments() {
+        return !Objects.requireNonNull(lastClasses.value).hasSkippedField();
     }
 
     /** Notes that the object has loaded a saved state, with the hash of the calls up to that state. */

@@ -25,7 +25,10 @@ public interface ClusterMXBean {
         return getProblem().isEmpty();
     }
 
-    /** Returns whether this member is {@linkplain #isHealthy healthy} and has caught up with the leader. */
+    /**
+     * Returns whether this member has caught up with the leader, and is {@linkplain #isHealthy healthy} apart from
+     * stopped objects.
+     */
     @Description("Whether this member has caught up with the leader and can serve calls")
     default boolean isReady() {
         return isHealthy();

@@ -58,6 +58,11 @@ public interface ReplicatedStore extends AutoCloseable {
             return make(call, millis);
         }
 
+        /** Returns false if an argument of the last call had a field that this version of the application lacks. */
+        default boolean hasReadAllArguments() {
+            return true;
+        }
+
         /** As {@link Replica#save}. Must be called after {@link #fingerprint}. */
         byte[] save();
 

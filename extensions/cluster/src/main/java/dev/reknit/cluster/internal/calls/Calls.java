@@ -175,7 +175,7 @@ public final class Calls {
                                 + (Thread.currentThread().isInterrupted()
                                         ? "the thread was interrupted"
                                         : "it lags far behind, its copy of the object was replaced meanwhile, or the call"
-                                                + " threw on a member with other code or settings")
+                                                + " threw on a member with other code or settings, or was decided by one that lacks a field of its arguments")
                                 + ". Read the object before you call again",
                         null);
             }

@@ -84,12 +84,11 @@ public final class Health {
         return hasQuorum() && fault().isEmpty();
     }
 
+    /**
+     * Returns whether this member is in service and has the leader's entries. A stopped object does not count: it
+     * usually stops on all members, and they still serve the others.
+     */
     public boolean isReady() {
-        return isCaughtUp() && fault().isEmpty();
-    }
-
-    /** Returns whether this member is in service and has the leader's entries, even if an object has stopped. */
-    public boolean isCaughtUp() {
         return hasQuorum() && serverFault().isEmpty() && sampled == node.machine() && progress.isCaughtUp();
     }
 

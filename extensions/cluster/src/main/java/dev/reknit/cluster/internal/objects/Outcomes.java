@@ -16,6 +16,7 @@ import dev.reknit.cluster.internal.rpc.Connections;
 import dev.reknit.cluster.internal.rpc.Futures;
 import dev.reknit.cluster.internal.rpc.PeerService;
 import dev.reknit.cluster.internal.rpc.Request;
+import dev.reknit.cluster.internal.rpc.RequestException;
 import dev.reknit.cluster.internal.state.Decisions;
 import dev.reknit.cluster.internal.state.LiveReplica;
 import dev.reknit.cluster.internal.state.ObjectState;
@@ -37,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The leader executes all waiting calls. It appends a proposal ({@code Trials}) with their results, a fingerprint
  *       of their effect, and the state if that is small. The member that submitted the first waiting call does so
  *       instead if the leader's instance is missing or busy, or if that call returns no plain value. If no proposal
- *       arrives, another member makes one.
+ *       arrives, another member makes one. A member that cannot read all arguments of a call makes none, unless no
+ *       reachable member can.
  *   <li>The first proposal in the log is the decision, and callers get its results. So a majority has the outcome on
  *       disk before a call returns.
  *   <li>Every other instance executes the calls, and commits them only if their effect matches the fingerprint. The
@@ -105,6 +107,24 @@ public final class Outcomes implements Calls.OutcomeWaits {
             fillGaps(state.changed(ObjectState::hasGap));
             return Wire.NOTHING;
         });
+        service.on(Request.DECIDES, from -> {
+            ObjectState object = state.find(Wire.readObject(from));
+            long place = from.readLong();
+            boolean onlyAsCaller = from.readBoolean();
+            if (node.leader() == null || !mayDecide(object, place, onlyAsCaller)) {
+                throw RequestException.rejected("it cannot decide the call of entry " + place);
+            }
+            return Wire.NOTHING;
+        });
+    }
+
+    private boolean mayDecide(@Nullable ObjectState object, long place, boolean onlyAsCaller) {
+        if (object == null || node.machine().place() < place) {
+            return !onlyAsCaller && node.machine().place() < place;
+        }
+        return state.test(
+                object,
+                each -> each.mayDecide(place) && (!onlyAsCaller || each.duty().isOwn(place)));
     }
 
     /** Appends a proposal, and waits a limited time until this member has applied it. */
@@ -231,6 +251,8 @@ public final class Outcomes implements Calls.OutcomeWaits {
     public void maintain() {
         state.changed(each -> each.isOverdue(IDLE_TAKEOVER_NANOS))
                 .forEach(each -> state.with(each, ObjectState::takeOver));
+        state.changed(each -> each.duty().awaitsAnotherMember() && each.isOverdue(IDLE_TAKEOVER_NANOS))
+                .forEach(this::decideIfOrphaned);
         List<Member> differing = state.changed(each -> each.takeDifference(state.millis())).stream()
                 .map(ObjectState::object)
                 .toList();
@@ -248,6 +270,40 @@ public final class Outcomes implements Calls.OutcomeWaits {
                 .findFirst()
                 .ifPresent(each -> monitor.reportProblem(
                         ClusterCode.CLUSTER_OUTCOME_UNAVAILABLE.with(Messages.text(each.object()), each.gap())));
+    }
+
+    /**
+     * Decides a call whose arguments this member has read in part, if no reachable member can read them all. The call
+     * would otherwise block its object for good, as after the crash and rollback of a canary. Once the timeout has
+     * passed, only the caller's member is waited for.
+     */
+    private void decideIfOrphaned(ObjectState object) {
+        long last = node.machine().place();
+        long place = object.decisions().undecidedFrom();
+        boolean isLate = object.isOverdue(settings.timeout().toNanos());
+        List<CompletableFuture<Boolean>> answers = transfers.others().stream()
+                .filter(monitor::reaches)
+                .map(each -> connections
+                        .ask(
+                                each,
+                                Request.DECIDES,
+                                to -> {
+                                    Wire.write(object.object(), to);
+                                    to.writeLong(place);
+                                    to.writeBoolean(isLate);
+                                },
+                                settings.answerTimeout())
+                        .handle((yes, no) -> no == null
+                                || (!isLate && RequestException.of(no).isUnknownRequest())))
+                .toList();
+        if (answers.stream().noneMatch(Futures::join)) {
+            state.with(object, each -> {
+                if (each.decisions().undecidedFrom() == place && each.duty().awaitsAnotherMember()) {
+                    each.duty().orphanUpTo(last);
+                    each.takeOver();
+                }
+            });
+        }
     }
 
     /**

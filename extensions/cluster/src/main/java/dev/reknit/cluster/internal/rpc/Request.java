@@ -50,6 +50,8 @@ public enum Request {
     ERASE,
     /** Asks the member to copy the states that it cannot compute, because the sender is about to stop. */
     COPY,
+    /** Succeeds only if the member may decide a call that the sender cannot read completely. */
+    DECIDES,
     /** Succeeds only if the member has the call of an entry, and has not applied that call. */
     UNMADE;
 

@@ -60,6 +60,7 @@ public final class ObjectState {
     private final List<TimedCall> later;
     private final Decisions decisions;
     private final Callers callers;
+    private final ProposalDuty duty;
     private final boolean original;
     /** The size of the state when it was last encoded. */
     private int stateBytes;
@@ -100,11 +101,6 @@ public final class ObjectState {
 
     /** The time since which the first undecided call has been next in line for a decision. */
     private volatile long undecidedNanos = System.nanoTime();
-
-    /** The last call whose proposal this member has taken over, and the last that it has left to the caller's member. */
-    private long takenOver = -1;
-
-    private long declined = -1;
 
     /** Whether the instance has failed to reproduce an outcome since the last such failure was reported. */
     private boolean differs;
@@ -168,6 +164,7 @@ public final class ObjectState {
         this.history = new CallHistory(from);
         this.later = history.later;
         this.decisions = history.decisions;
+        this.duty = new ProposalDuty(decisions, callers);
         this.stateBytes = from.state().length;
     }
 
@@ -430,13 +427,13 @@ public final class ObjectState {
         proposeIfDue();
     }
 
-    private boolean mustPropose() {
-        return takenOver == decisions.undecidedFrom() || callers.mustPropose(decisions.undecidedFrom());
+    public ProposalDuty duty() {
+        return duty;
     }
 
-    private boolean isProposalDue() {
-        return mustPropose()
-                || (declined != decisions.undecidedFrom() && callers.isForwarded(decisions.undecidedFrom()));
+    /** Returns whether the instance may decide a call, as far as this member knows before it tries. */
+    public boolean mayDecide(long place) {
+        return !isPassive() && isUsable() && !duty.hasPartlyRead(place);
     }
 
     /** Returns whether the instance has waited longer than a limit for the decision of a call. Needs no lock. */
@@ -447,7 +444,7 @@ public final class ObjectState {
 
     /** Proposes the outcome of the undecided calls, because the member that should have done so has not. */
     public void takeOver() {
-        takenOver = decisions.undecidedFrom();
+        duty.takeOver();
         proposeIfDue();
     }
 
@@ -457,7 +454,7 @@ public final class ObjectState {
      */
     public void proposeIfDue() {
         LiveReplica instance = live;
-        if (instance != null && isUsable() && isProposalDue()) {
+        if (instance != null && isUsable() && duty.isDue()) {
             instance.propose(replica -> propose(instance, replica));
         } else {
             callers.declineForwarded();
@@ -476,7 +473,7 @@ public final class ObjectState {
                     || !advance(instance, replica, history.lastIndex())
                     || nextPlace() == Decisions.NONE
                     || nextPlace() != decisions.undecidedFrom()
-                    || !isProposalDue()) {
+                    || !duty.isDue()) {
                 callers.declineForwarded();
                 return;
             }
@@ -489,7 +486,12 @@ public final class ObjectState {
                     .map(TimedCall::index)
                     .filter(callers::isOwn)
                     .collect(Collectors.toSet());
-            task = new Trials.Task(undecided, own, !mustPropose(), stateBytes <= limit && !saveFailed ? limit : 0);
+            task = new Trials.Task(
+                    undecided,
+                    own,
+                    !duty.isMandatory(),
+                    stateBytes <= limit && !saveFailed ? limit : 0,
+                    duty.orphanedUpTo());
         }
         try {
             Trials.propose(replica, task, instance::executing, proposal -> {
@@ -504,8 +506,10 @@ public final class ObjectState {
             synchronized (instance.monitor()) {
                 // Another member may have decided the calls meanwhile.
                 if (!retired && decisions.undecidedFrom() == first) {
-                    if (task.forOthers()) {
-                        declined = first;
+                    if (failure instanceof Trials.PartlyRead) {
+                        duty.declinePartlyRead();
+                    } else if (task.forOthers()) {
+                        duty.decline();
                     } else {
                         stop(first, failure);
                     }
@@ -543,12 +547,13 @@ public final class ObjectState {
         RecordedOutcome outcome = decision.outcome();
         long next = history.placeAt(first + results.size());
         decisions.record(outcome);
+        // An answered caller may read at once, without the monitor, and has to find its call decided.
+        decisions.undecidedFrom(next);
         callers.decided(decision);
         if (outcome.hasState() && (isPassive() || !isUsable())) {
             rewrite(outcome.state(), outcome.last());
             endDivergence();
         }
-        decisions.undecidedFrom(next);
         advanceSoon();
         awaitDecision(next);
     }

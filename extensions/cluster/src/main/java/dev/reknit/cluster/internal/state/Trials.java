@@ -32,7 +32,7 @@ public final class Trials {
     private Trials() {}
 
     /** This member cannot execute a call, or cannot propose its outcome for another. The trial was rolled back. */
-    static final class Unexecutable extends RuntimeException {
+    static class Unexecutable extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private final long place;
@@ -44,6 +44,15 @@ public final class Trials {
 
         long place() {
             return place;
+        }
+    }
+
+    /** The arguments of another member's call have a field that this version of the application lacks. */
+    static final class PartlyRead extends Unexecutable {
+        private static final long serialVersionUID = 1;
+
+        private PartlyRead(long place) {
+            super(place, null);
         }
     }
 
@@ -62,8 +71,9 @@ public final class Trials {
      * @param forOthers whether the proposal ends before another member's call that throws, or whose result is not a
      *     plain value in the log. The caller's version of the application may not be able to represent that outcome
      * @param maxStateBytes the size of the largest state that the proposal includes; 0 to skip encoding the state
+     * @param orphanedUpTo the last place at which a {@link PartlyRead} call is decided, because no other member can
      */
-    record Task(List<TimedCall> calls, Set<Long> own, boolean forOthers, int maxStateBytes) {}
+    record Task(List<TimedCall> calls, Set<Long> own, boolean forOthers, int maxStateBytes, long orphanedUpTo) {}
 
     /**
      * Executes a prefix of the calls, at least one call, and commits them if their proposal is accepted.
@@ -80,7 +90,11 @@ public final class Trials {
             if (before.isEmpty() || replica.isSpoiled()) {
                 throw call;
             }
-            propose(replica, new Task(before, task.own, task.forOthers, task.maxStateBytes), executing, isAccepted);
+            propose(
+                    replica,
+                    new Task(before, task.own, task.forOthers, task.maxStateBytes, task.orphanedUpTo),
+                    executing,
+                    isAccepted);
         }
     }
 
@@ -94,12 +108,17 @@ public final class Trials {
             executing.accept(call.index());
             boolean own = task.own.contains(call.index());
             Outcome outcome = make(trial, call, own);
+            boolean isPartlyRead = !own && !trial.hasReadAllArguments();
+            if (isPartlyRead && call.index() > task.orphanedUpTo) {
+                throw new PartlyRead(call.index());
+            }
             Command.Decide.Result result = result(replica, call, outcome);
             if (task.forOthers && !own && (result.encoded().length == 0 || !isPlain(outcome.result()))) {
                 throw new Unexecutable(call.index(), null);
             }
             bytes += result.encoded().length;
-            results.add(result);
+            // Without a result in the log, a call returns only if its own member computes the same effect.
+            results.add(isPartlyRead ? new Command.Decide.Result(call.index(), result.threw(), Wire.NOTHING) : result);
             outcomes.add(outcome);
             if (outcome.failure() == null && result.encoded().length == 0) {
                 // The result is not encoded, so the caller gets the instance's own object, which a later call could

@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -430,6 +431,37 @@ class ReplicatedStateTest {
         restarted.apply(5, decision(1, "abd", false), false);
 
         assertThat(updated.text).hasToString("abd");
+    }
+
+    @Test
+    void answeredCaller_findsItsCallDecided_soThatItsNextReadWaitsForIt() {
+        AtomicReference<ObjectState> object = new AtomicReference<>();
+        List<Long> undecidedWhenAnswered = new ArrayList<>();
+        ReplicatedState member = new ReplicatedState(
+                new StateListener() {
+                    @Override
+                    public boolean made(Command.Call call, Outcome outcome, Replica replica) {
+                        return false;
+                    }
+
+                    @Override
+                    public void decided(Command.Call call, byte[] result) {
+                        undecidedWhenAnswered.add(object.get().decisions().undecidedFrom());
+                    }
+                },
+                Set.of());
+        member.apply(0, new Command.Upgrade(Protocol.OUTCOMES), false);
+        member.leave(found(member, "ab"));
+        Text text = new Shifted(0);
+        member.join(text);
+        object.set(member.find(OBJECT));
+        call(member, 1, 'c', 1);
+        call(member, 2, 'd', 1);
+
+        member.apply(3, decision(1, "abc", false), false);
+
+        assertThat(undecidedWhenAnswered).containsExactly(2L);
+        assertThat(text.text).hasToString("abc");
     }
 
     @Test

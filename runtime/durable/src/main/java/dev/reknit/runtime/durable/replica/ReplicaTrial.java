@@ -44,6 +44,11 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
     }
 
     @Override
+    public boolean hasReadAllArguments() {
+        return replica.ordered().hasReadAllArguments();
+    }
+
+    @Override
     public byte[] fingerprint() {
         return fingerprint(null);
     }

@@ -81,6 +81,8 @@ public final class ObjectLoader implements ReadContext {
     /** Whether the current value belongs to a removed field. {@link #lenientSlots} lists such fields' objects. */
     private boolean lenient;
 
+    private boolean hasSkippedField;
+
     /** The slots whose objects are completely restored. */
     private final BitSet settled = new BitSet();
 
@@ -188,6 +190,7 @@ public final class ObjectLoader implements ReadContext {
         lenientSlots.clear();
         opaque.clear();
         unknown.clear();
+        hasSkippedField = false;
         lenient = false;
         order.clear();
         eager.clear();
@@ -254,6 +257,16 @@ public final class ObjectLoader implements ReadContext {
     @Override
     public void outdated() {
         converted = true;
+    }
+
+    @Override
+    public void skippedField() {
+        hasSkippedField = true;
+    }
+
+    /** Returns whether the last {@link #arguments} had a field that their current classes lack. */
+    public boolean hasSkippedField() {
+        return hasSkippedField;
     }
 
     @Override

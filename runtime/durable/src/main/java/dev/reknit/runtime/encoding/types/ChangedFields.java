@@ -30,6 +30,9 @@ public final class ChangedFields {
         this.type = type;
         this.mapping = mapping;
         places = scan.offsets(type.descriptor, in);
+        if (mapping.unknown().length > 0) {
+            in.graph().skippedField();
+        }
     }
 
     /** Returns the value for the next current field, converted to its type; null if none was stored. */

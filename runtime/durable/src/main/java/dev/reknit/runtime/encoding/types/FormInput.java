@@ -46,6 +46,8 @@ final class FormInput extends ObjectInputStream {
     /** The result of {@link #readFields}; null until that is called. */
     private @Nullable Fields byName;
 
+    private boolean hasDropped;
+
     /** The recording of one class. */
     record Recording(Map<String, @Nullable Object> fields, byte[] data, List<@Nullable Object> objects) {}
 
@@ -62,8 +64,11 @@ final class FormInput extends ObjectInputStream {
         this.data = new DataInputStream(new ByteArrayInputStream(recording.data()));
     }
 
-    /** Runs the deserialization method of one class of an object, and adds the validations that it registers. */
-    static void play(Object target, SerialClass.Level level, Recording recording, List<Validation> validations)
+    /**
+     * Runs the deserialization method of one class of an object, and adds the validations that it registers. Returns
+     * whether the class has read all data.
+     */
+    static boolean play(Object target, SerialClass.Level level, Recording recording, List<Validation> validations)
             throws IOException, ClassNotFoundException {
         FormInput in = new FormInput(target, level, recording, validations);
         Method readObject = level.readObject();
@@ -81,6 +86,7 @@ final class FormInput extends ObjectInputStream {
         if (in.byName != null && !LibraryTypes.isKnown(target.getClass())) {
             in.byName.reportUnread();
         }
+        return !in.hasDropped && !in.objects.hasNext() && in.data.available() == 0;
     }
 
     @Override
@@ -127,6 +133,7 @@ final class FormInput extends ObjectInputStream {
     }
 
     private void reportDropped(String name) {
+        hasDropped = true;
         if (DROPPED.add(level.name() + '.' + name)) {
             Environment.current().publish(RuntimeCode.RECOVERY_FORM_FIELD_DROPPED.with(level.name(), name));
         }

@@ -28,6 +28,7 @@ final class FormReader {
     private final Iterator<@Nullable Object> references;
     private final List<@Nullable Object> embedded = new ArrayList<>();
     private final List<FormInput.Validation> validations = new ArrayList<>(0);
+    private boolean isComplete = true;
 
     /** Creates a reader over the bytes and the references of a form. */
     FormReader(Class<?> host, StateTypes types, String bytes, Iterator<@Nullable Object> references) {
@@ -51,6 +52,11 @@ final class FormReader {
             each.callback().validateObject();
         }
         return read;
+    }
+
+    /** Returns whether the current classes have read all data of the form. */
+    boolean isComplete() {
+        return isComplete;
     }
 
     private @Nullable Object value() throws IOException, ClassNotFoundException {
@@ -139,7 +145,7 @@ final class FormReader {
         for (int i = 0; i < levels.size(); i++) {
             if (levels.get(i).name().equals(name)) {
                 initialize(object, levels.subList(Math.min(next, i), i));
-                FormInput.play(object, levels.get(i), recording, validations);
+                isComplete &= FormInput.play(object, levels.get(i), recording, validations);
                 return Math.max(next, i + 1);
             }
         }

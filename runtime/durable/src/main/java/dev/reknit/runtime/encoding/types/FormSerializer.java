@@ -104,8 +104,11 @@ public final class FormSerializer extends Serializer {
             throw from.damaged("a " + type().getName() + " without its serialized form");
         }
         try {
-            Object read = Objects.requireNonNull(
-                    new FormReader(type(), from.graph().types(), bytes, contents.listIterator(1)).read(target));
+            FormReader form = new FormReader(type(), from.graph().types(), bytes, contents.listIterator(1));
+            Object read = Objects.requireNonNull(form.read(target));
+            if (!form.isComplete()) {
+                from.graph().skippedField();
+            }
             if (hasCopied(read, contents)) {
                 from.graph().outdated();
             }

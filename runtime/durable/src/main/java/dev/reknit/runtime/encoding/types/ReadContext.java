@@ -74,4 +74,7 @@ public interface ReadContext {
 
     /** Notes that the state contains objects that are not in any checkpoint. */
     void outdated();
+
+    /** Notes that an object has stored data that its current class does not read. */
+    void skippedField();
 }
