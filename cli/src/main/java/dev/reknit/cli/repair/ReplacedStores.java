@@ -8,6 +8,7 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.BackupRepository.Details;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.DurableCopyAudit;
 import dev.reknit.runtime.durable.StoreRestore;
 import dev.reknit.runtime.durable.history.Archive;
 import dev.reknit.runtime.durable.history.SourceCopies;
@@ -17,6 +18,7 @@ import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.UnfinishedRestore;
@@ -172,21 +174,35 @@ public final class ReplacedStores {
     }
 
     /**
-     * Returns whether a store equals the restored backup, or is the unused result of a restore to an earlier moment.
+     * Returns whether a store, apart from later restarts, equals the restored backup, or is the result of a restore to
+     * an earlier moment.
      */
-    private static boolean losesNothing(Folder target, @Nullable History next, @Nullable Folder files)
-            throws IOException {
-        History own = History.of(target);
-        if (next != null && !own.branches().isEmpty()) {
-            StoreView view = StoreView.of(target, null);
-            if (view.flaw() == null
-                    && view.durable()
-                            == own.branches().get(own.branches().size() - 1).position()
-                    && view.durable() <= next.sharedWith(own)) {
-                return true;
-            }
+    private boolean losesNothing(Folder target, @Nullable History next, @Nullable Folder files) throws IOException {
+        if (next == null) {
+            return false;
         }
-        return files != null && areEqual(target, files);
+        History own = History.of(target);
+        if (!own.branches().isEmpty() && start(own) <= next.sharedWith(own) && endsAt(target, start(own))) {
+            return true;
+        }
+        return files != null && endsAt(target, start(next)) && areEqual(StoreFiles.until(target, start(next)), files);
+    }
+
+    private static long start(History history) {
+        return history.branches().get(history.branches().size() - 1).position();
+    }
+
+    private boolean endsAt(Folder store, long position) {
+        StoreView view = StoreView.of(store, arguments.keys());
+        try {
+            return view.flaw() == null
+                    && view.first() <= position
+                    && position <= view.durable()
+                    && view.snapshots().stream().allMatch(each -> each.position() <= position)
+                    && !new DurableCopyAudit().hasChangesAfter(position, store, arguments.keys());
+        } catch (CannotException | StoreException lacksAKey) {
+            return false;
+        }
     }
 
     private static boolean areEqual(Folder one, Folder other) throws IOException {
