@@ -37,7 +37,7 @@ class MessagesTest {
             ": there is no class ",
             "binary names of classes that … sees, such as com.acme.Foo$Inner…: there is no such class",
             ".… was not called, since its changes would not be saved: ",
-            " was not constructed, since its state would not be recovered: ",
+            " was not constructed, since its state would not be recovered: …; ",
             "a comma and another policy",
             "the name of a policy",
             "there is no pointcut",

@@ -71,7 +71,7 @@ final class CodingMistakes {
                     of(
                             "Inaccessible",
                             durable(STEP + "javax.xml.namespace.QName name;"),
-                            "ERROR|cannot be saved; keep its data in supported types; if it holds no data",
+                            "WARNING|cannot be saved; keep its data in supported types; if it holds no data",
                             "a2",
                             durable(
                                     "int n; String name; Object show() { return name; } @Journaled void step() { name = new javax.xml.namespace.QName(\"a\" + ++n).toString(); }")),

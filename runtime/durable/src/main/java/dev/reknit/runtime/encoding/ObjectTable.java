@@ -497,9 +497,7 @@ public final class ObjectTable extends Numbers {
         fingerprints = new Fingerprints();
     }
 
-    /**
-     * Marks an object as unsaved, for example because a merge dropped it. It is written again if it becomes reachable.
-     */
+    /** Marks an object as unsaved, as after a merge has dropped it. It is written again if it becomes reachable. */
     public void forget(long number) {
         histories.forget(number);
         saved.remove(number);
@@ -524,17 +522,13 @@ public final class ObjectTable extends Numbers {
         return number(object) > last;
     }
 
-    /**
-     * Causes each collection to be written whole at its next change, because a committed checkpoint has become invalid.
-     */
+    /** Has each collection written whole at its next change, because a committed checkpoint has become invalid. */
     public void forgetEdits() {
         histories.forgetAll();
         classesInLog = 0;
     }
 
-    /**
-     * Discards the edit histories of an uncommitted encoding's objects, so that no later encoding repeats its edits.
-     */
+    /** Discards the edit histories of an uncommitted encoding's objects, so that no later one repeats its edits. */
     public void forgetEdits(List<Object> written) {
         written.forEach(each -> histories.forget(number(each)));
     }
@@ -650,9 +644,7 @@ public final class ObjectTable extends Numbers {
         return others.print(place) == 0 ? otherwise : !same;
     }
 
-    /**
-     * Returns the number of a saved object, and records that the journal refers to it. Returns 0 for an unsaved object.
-     */
+    /** Returns the number of a saved object, and records that the journal refers to it; 0 for an unsaved object. */
     public long refer(Object object) {
         long number = number(object);
         if (number == 0 || !saved.has(number)) {
