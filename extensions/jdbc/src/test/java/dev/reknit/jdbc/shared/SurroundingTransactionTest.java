@@ -2,7 +2,6 @@ package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -24,7 +23,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -250,16 +248,14 @@ public class SurroundingTransactionTest {
     @Test
     void secondTransaction_mayReadObjectsButNotChangeThem() {
         start(Kind.FOLDER);
-        TransactionTemplate second = new TransactionTemplate(spring.getTransactionManager());
-        second.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         commit(() -> {
             ann().add(1);
-            second.executeWithoutResult(status -> insert(ann().amounts().get(0)));
+            requiresNew(() -> insert(ann().amounts().get(0)));
         });
         for (Runnable change : List.<Runnable>of(() -> pay(200), () -> ann().add(300))) {
             assertThatThrownBy(() -> commit(() -> {
                         ann().add(100);
-                        second.executeWithoutResult(status -> change.run());
+                        requiresNew(() -> change.run());
                     }))
                     .hasStackTraceContaining("cannot commit apart");
         }
@@ -270,26 +266,25 @@ public class SurroundingTransactionTest {
     @EnumSource
     void changeInASecondTransaction_isRejectedAtTheCall_whichNamesTheQueryThatLocked(Kind of) {
         start(of);
-        TransactionTemplate second = new TransactionTemplate(spring.getTransactionManager());
-        second.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         commit(() -> {
             assertThat(ann().amounts()).isEmpty();
-            second.executeWithoutResult(
-                    status -> assertThatThrownBy(() -> node.get("bob").add(2))
-                            .hasMessageContainingAll("REQUIRES_NEW", "EffectWallet.amounts", "readOnly"));
+            requiresNew(() -> assertThatThrownBy(() -> node.get("bob").add(2))
+                    .hasMessageContainingAll("REQUIRES_NEW", "EffectWallet.amounts", "readOnly"));
             pay(1);
         });
-        List<Throwable> atTheCall = new ArrayList<>();
-        assertThatThrownBy(() -> commit(() -> {
-                    pay(100);
-                    second.executeWithoutResult(
-                            status -> atTheCall.add(catchThrowable(() -> ann().atomically(() -> insert(200)))));
-                }))
-                .hasStackTraceContaining("cannot commit apart");
-
-        assertThat(atTheCall).singleElement().isInstanceOf(RefusedCallException.class);
+        rollBack(() -> {
+            pay(100);
+            assertThatThrownBy(() -> requiresNew(() -> ann().atomically(() -> insert(200))))
+                    .isInstanceOf(RefusedCallException.class);
+        });
         assertThat(node.get("bob").amounts()).isEmpty();
         assertBoth(1);
+    }
+
+    private void requiresNew(Runnable body) {
+        TransactionTemplate second = new TransactionTemplate(spring.getTransactionManager());
+        second.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        second.executeWithoutResult(status -> body.run());
     }
 
     private void notSupported(Runnable body) {
