@@ -35,23 +35,34 @@ final class ConstructorCreations extends MethodVisitor {
 
     /** Returns the creations of all constructors of a class. */
     static List<Creation> of(ClassModel type, ClassIndex index) {
+        return of(type, index, "");
+    }
+
+    private static List<Creation> of(ClassModel type, ClassIndex index, String skipped) {
         List<Creation> found = new ArrayList<>();
         CodeUses.read(
                 index,
                 type.name(),
-                method -> method.startsWith("<init>") ? new ConstructorCreations(type, found) : null);
+                method -> method.startsWith("<init>") && !method.equals(skipped)
+                        ? new ConstructorCreations(type, found)
+                        : null);
         return found;
     }
 
     /** Returns whether every object of a class has a value in a field, as far as the code of that class shows. */
     static boolean isAlwaysSet(ClassModel type, String field, ClassIndex index) {
         byte[] classFile = index.read(type.name());
-        List<MethodModel> methods = (classFile == null ? type : ClassModelReader.whole(classFile)).methods();
+        // A copy constructor needs an object that another constructor has created.
+        String copying = "<init>(L" + type.name() + ";)V";
+        List<MethodModel> methods = (classFile == null ? type : ClassModelReader.whole(classFile))
+                .methods().stream()
+                        .filter(each -> !copying.equals(each.name() + each.descriptor()))
+                        .toList();
         long writes = methods.stream()
                 .flatMap(each -> each.writes().stream())
                 .filter(each -> each.field().equals(field))
                 .count();
-        long creations = of(type, index).stream()
+        long creations = of(type, index, copying).stream()
                 .filter(each -> each.field().equals(field) && !each.isConditional())
                 .count();
         if (type.field(field).filter(FieldModel::isFinal).isEmpty()) {
