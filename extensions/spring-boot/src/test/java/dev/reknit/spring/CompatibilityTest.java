@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.Configured;
+import dev.reknit.Fallback;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
+import dev.reknit.runtime.Reknit;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -144,6 +146,46 @@ class CompatibilityTest {
             }
             assertThatThrownBy(() -> bank.guarded(() -> {})).isInstanceOf(CircuitBreakerOpenException.class);
         });
+    }
+
+    record Page(Rates rates) {
+        @CircuitBreaker(name = "rates")
+        void show(Runnable call) {
+            rates.fetch(call);
+        }
+    }
+
+    static class Rates {
+        @CircuitBreaker(name = "rates")
+        @Fallback(fallbackMethod = "cached")
+        void fetch(Runnable call) {
+            call.run();
+        }
+
+        void cached(Runnable call) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void nestedBeansThatShareABreaker_openItDespiteTheInnerFallback(int successes) {
+        migrated.withBean(Rates.class)
+                .withBean(Page.class)
+                .withPropertyValues(
+                        "resilience4j.circuitbreaker.instances.rates.slidingWindowSize=10",
+                        "resilience4j.circuitbreaker.instances.rates.waitDurationInOpenState=1h")
+                .run(context -> {
+                    Reknit.circuitBreakers().named("rates").forEach(each -> each.reset());
+                    Consumer<Runnable> page = context.getBean(Page.class)::show;
+                    for (int i = 0; i < successes; i++) {
+                        page.accept(() -> {});
+                    }
+                    int requests = 0;
+                    for (int i = 0; i < 40; i++) {
+                        requests += attempts(page);
+                    }
+                    assertThat(requests).isEqualTo(5);
+                    assertThatThrownBy(() -> page.accept(() -> {})).isInstanceOf(CircuitBreakerOpenException.class);
+                });
     }
 
     @Test

@@ -132,6 +132,16 @@ public final class Breaker implements Viewed {
         return phase instanceof HalfOpen at && at.holds(Ticket.trialOf(ticket));
     }
 
+    /** Returns whether an interrupt leaves a trial without an outcome. */
+    boolean excusesInterrupt(long ticket) {
+        return phase instanceof HalfOpen at && at.excusesInterrupt(Ticket.trialOf(ticket));
+    }
+
+    /** Returns whether the success of an inner call has been recorded for a running trial. */
+    boolean hasInnerSuccess(long trial) {
+        return phase instanceof HalfOpen at && at.hasInnerSuccess(trial);
+    }
+
     /** Returns the object that decides which outcomes count. */
     NestedCounting counting() {
         NestedCounting known = counting;
@@ -206,6 +216,9 @@ public final class Breaker implements Viewed {
             long now = timed ? clock.nanoTime() : 0;
             boolean slow = closed.end(ticket, now);
             count(failed, slow);
+            if (!failed) {
+                closed.endSeries();
+            }
             String reason = closed.record(failed, slow, now);
             if (reason != null) {
                 open(closed, reason, timed ? now : clock.nanoTime());
@@ -214,16 +227,19 @@ public final class Breaker implements Viewed {
     }
 
     /**
-     * Records equal outcomes of inner calls. Within a trial, a success ends the trial, but a single failure does not:
-     * otherwise one bad item of a batch would keep the breaker open.
+     * Records equal outcomes of inner calls. They end a trial only after a whole window of failures: one bad item of a
+     * batch must not keep the breaker open, and a helper must not close it for a call that then fails.
      *
      * @param ticket that of an inner call or of the outer call
      */
     void innerEnded(long ticket, boolean failed, int calls, Clock clock) {
         CircuitState at = phase;
         if (at instanceof HalfOpen halfOpen && calls > 0) {
-            if (!failed || halfOpen.countInnerFailure(Ticket.trialOf(ticket))) {
-                trialEnded(Ticket.trialOf(ticket), failed, clock.nanoTime());
+            long trial = Ticket.trialOf(ticket);
+            if (!failed) {
+                halfOpen.noteInnerSuccess(trial);
+            } else if (halfOpen.countInnerFailure(trial)) {
+                trialEnded(trial, !halfOpen.hasInnerSuccess(trial), clock.nanoTime());
             }
         } else if (at instanceof Closed closed && (ticket == closed.nested() || closed.gave(ticket))) {
             long now = closed.readsClock() ? clock.nanoTime() : 0;
@@ -241,14 +257,21 @@ public final class Breaker implements Viewed {
     /**
      * Ends a call, other than a trial, whose inner calls were counted in its place. It may still be slow. Its success
      * counts only until the window has its minimum of calls, so that it cannot outweigh the failures that it hides.
+     *
+     * @param outermost false if the call may be one of many levels that pass on a single failure
      */
-    void outerEnded(long ticket, boolean failed, Clock clock) {
+    void outerEnded(long ticket, boolean failed, boolean outermost, Clock clock) {
         if (phase instanceof Closed closed && closed.gave(ticket)) {
             long now = closed.readsClock() ? clock.nanoTime() : 0;
             boolean slow = closed.end(ticket, now);
             count(false, slow);
             boolean fills = !failed && PackedCounts.total(closed.failures(now)) < closed.settings.minimumCalls();
             String reason = fills ? closed.record(false, slow, now) : closed.recordSlow(slow, now);
+            if (!failed) {
+                closed.endSeries();
+            } else if (outermost && reason == null) {
+                reason = closed.extendSeries(now);
+            }
             if (reason != null) {
                 open(closed, reason, clock.nanoTime());
             }

@@ -78,7 +78,7 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
             try {
                 ending = policy.judge(breaker, ticket, run);
             } finally {
-                leave(ending, passesOn ? InnerTally.FAILED : 0);
+                leave(ending, (passesOn ? InnerTally.FAILED : 0) | (quiet ? InnerTally.QUIET : 0));
             }
         }
         return PASS;

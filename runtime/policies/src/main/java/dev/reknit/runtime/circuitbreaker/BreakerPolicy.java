@@ -190,7 +190,8 @@ final class BreakerPolicy implements Policy {
             if (isOwnRejection(breaker, failure)) {
                 return Ending.SUCCESS;
             }
-            if (isInterruptedByCaller(failure) && (isNeutral(run) || isFailure(run))) {
+            if (isInterruptedByCaller(failure)
+                    && (isNeutral(run) || (isFailure(run) && breaker.excusesInterrupt(ticket)))) {
                 return Ending.CANCELLED;
             }
         }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.circuitbreaker;
 import dev.reknit.BreakerState;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,7 @@ abstract sealed class CircuitState {
         private final long generation;
         private final Window failures;
         private final @Nullable Timing timing;
+        private final AtomicReference<@Nullable FailureSeries> series = new AtomicReference<>();
 
         /** The additional state for detecting slow calls. */
         private record Timing(Window slow, InFlightCalls running, long origin) {
@@ -161,7 +163,28 @@ abstract sealed class CircuitState {
         /** Like {@link #record}, for the window of failures alone. */
         @Nullable
         String recordFailed(boolean failed, long now) {
+            if (failed && quiet.isClean()) {
+                endSeries(); // Calls may have succeeded without being recorded.
+            }
             return settings.failedTooOften(failures.record(failed, now));
+        }
+
+        /** Adds a call to the {@link FailureSeries}, and returns the reason to open, or null. */
+        @Nullable
+        String extendSeries(long now) {
+            FailureSeries before;
+            FailureSeries after;
+            do {
+                before = series.get();
+                after = FailureSeries.extend(before, settings, now);
+            } while (!series.compareAndSet(before, after));
+            return after.fillsWindow(settings, now) ? after.calls() + " calls in a row failed" : null;
+        }
+
+        void endSeries() {
+            if (series.get() != null) {
+                series.set(null);
+            }
         }
 
         /** Like {@link #record}, for the window of slow calls alone. */
@@ -224,7 +247,20 @@ abstract sealed class CircuitState {
         private final int cancelled;
 
         /** A call that is on trial. */
-        private record Trial(long ticket, long began, AtomicInteger innerFailures) {}
+        private static final class Trial {
+            final long ticket;
+            final long began;
+            final AtomicInteger innerFailures = new AtomicInteger();
+            volatile boolean innerSucceeded;
+
+            /** Whether another call was rejected while this one ran. */
+            volatile boolean contended;
+
+            Trial(long ticket, long began) {
+                this.ticket = ticket;
+                this.began = began;
+            }
+        }
 
         HalfOpen(BreakerSettings settings, long since, int failedTrials) {
             this(settings, since, failedTrials, 0, 0, List.of());
@@ -274,9 +310,10 @@ abstract sealed class CircuitState {
                     .filter(each -> now - each.began < settings.trialTimeoutNanos())
                     .toList();
             if (successes + live.size() >= settings.successThreshold()) {
+                live.forEach(each -> each.contended = true);
                 return null;
             }
-            Trial added = new Trial(ticket, now, new AtomicInteger());
+            Trial added = new Trial(ticket, now);
             return new HalfOpen(
                     settings,
                     since,
@@ -306,6 +343,23 @@ abstract sealed class CircuitState {
         /** Returns whether trials have stayed without an outcome for longer than the delay, or for a whole window. */
         boolean isInconclusive(long now) {
             return now - since > settings.delayNanos() || cancelled >= settings.minimumCalls();
+        }
+
+        /**
+         * Returns whether a rejection may have made the caller interrupt a trial. The rejections of other breakers are
+         * unknown here, so they are assumed after a whole window of failed trials.
+         */
+        boolean excusesInterrupt(long ticket) {
+            return failedTrials >= settings.minimumCalls()
+                    || trials.stream().anyMatch(each -> each.ticket == ticket && each.contended);
+        }
+
+        void noteInnerSuccess(long ticket) {
+            trials.stream().filter(each -> each.ticket == ticket).forEach(each -> each.innerSucceeded = true);
+        }
+
+        boolean hasInnerSuccess(long ticket) {
+            return trials.stream().anyMatch(each -> each.ticket == ticket && each.innerSucceeded);
         }
 
         /** Counts a failed inner call of a trial, and returns whether the trial has had a whole window of them. */

@@ -23,6 +23,9 @@ final class InnerTally {
     private static final long HELD = ((1L << 20) - 1) * ONE_HELD;
     private static final long METHOD = -1L << 32;
 
+    /** The attempt had no frame, so it may be within other such attempts. */
+    static final long QUIET = HELD + ONE_HELD;
+
     private InnerTally() {}
 
     static long success(int method) {

@@ -134,14 +134,13 @@ final class NestedCounting {
         boolean failed = ending == Ending.FAILURE;
         boolean trial = Ticket.kind(ticket) == Ticket.TRIAL;
         if (trial && InnerTally.hasFailure(tally)) {
-            // Has no effect if the successes of other inner calls have ended the trial.
-            breaker.ended(ticket, true, clock);
+            breaker.ended(ticket, failed || !breaker.hasInnerSuccess(ticket), clock);
         } else if (ending == Ending.CANCELLED) {
             breaker.cancelled(ticket, clock);
         } else if (ending == Ending.NEUTRAL) {
             breaker.forget(ticket, clock);
         } else if (!trial && (failed ? InnerTally.hasFailure(tally) : InnerTally.replacesSuccess(tally))) {
-            breaker.outerEnded(ticket, failed, clock);
+            breaker.outerEnded(ticket, failed, (tally & InnerTally.QUIET) == 0, clock);
         } else {
             breaker.ended(ticket, failed, clock);
         }

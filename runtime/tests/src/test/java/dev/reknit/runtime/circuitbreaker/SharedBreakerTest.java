@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.BreakerState;
+import dev.reknit.BreakerWindow;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.Fallback;
@@ -236,6 +237,8 @@ class SharedBreakerTest {
                 repeat(
                         1,
                         () -> service.blocking(() -> {
+                            CompletableFuture.runAsync(() -> repeat(1, client::send), task -> new Thread(task).start())
+                                    .join();
                             throw new IllegalStateException(new InterruptedException());
                         }));
             } else {
@@ -244,6 +247,81 @@ class SharedBreakerTest {
             time.advance(Duration.ofMillis(millis));
         }
         assertThat(breaker().state()).isEqualTo(BreakerState.CLOSED);
+    }
+
+    /** The interrupt may come from the application's time limit, or follow the rejection by another breaker. */
+    @Test
+    void trialsInterruptedWithoutARejection_failForOneWindow(VirtualTime time) {
+        Runnable interrupted = () -> service.blocking(() -> {
+            throw new IllegalStateException(new InterruptedException());
+        });
+        repeat(20, interrupted);
+        for (int i = 0; i <= 20; i++) {
+            assertThat(breaker().state()).isEqualTo(BreakerState.OPEN);
+            time.advance(Duration.ofSeconds(5));
+            repeat(1, interrupted);
+        }
+        repeat(20, interrupted);
+        assertThat(breaker().state()).isEqualTo(BreakerState.CLOSED);
+    }
+
+    private void sendTwiceWithHelpers() {
+        repeat(1, client::send);
+        repeat(4, client::helper);
+        client.send();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failingCallsWithHelpersAndAHandledFailure_openTheBreaker_untilTheRecovery(boolean staged, VirtualTime time) {
+        Runnable call = staged
+                ? () -> service.stage(() -> CompletableFuture.runAsync(this::sendTwiceWithHelpers, Runnable::run))
+                        .join()
+                : () -> service.blocking(this::sendTwiceWithHelpers);
+        repeat(100, call);
+        assertThat(requests).isEqualTo(2 * 20);
+
+        time.advance(Duration.ofSeconds(5));
+        repeat(100, call);
+        assertThat(requests).isEqualTo(2 * 21);
+
+        fails = any -> false;
+        time.advance(Duration.ofSeconds(5));
+        call.run();
+        assertThat(breaker().state()).isEqualTo(BreakerState.CLOSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 30})
+    void failingCallsWithHelpers_amongSuccessfulOnes_doNotOpenTheBreaker(int period) {
+        fails = number -> (number - 1) / 2 % period == 0;
+        repeat(25 * period, () -> service.blocking(this::sendTwiceWithHelpers));
+        assertThat(requests).isEqualTo(50 * period);
+    }
+
+    @CircuitBreaker(name = "shared", window = BreakerWindow.TIME)
+    static class Timed {
+        void run(Runnable body) {
+            body.run();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,OPEN", "10,CLOSED"})
+    void failingCallsWithHelpers_openATimeWindow_ifItHasEnoughOfThem(
+            int seconds, BreakerState expected, VirtualTime time) {
+        Timed timed = new Timed();
+        for (int i = 0; i <= 60; i++) {
+            repeat(
+                    1,
+                    () -> timed.run(() -> {
+                        repeat(1, () -> timed.run(this::request));
+                        repeat(4, () -> timed.run(() -> {}));
+                        timed.run(this::request);
+                    }));
+            time.advance(Duration.ofSeconds(seconds));
+        }
+        assertThat(breaker().state()).isEqualTo(expected);
     }
 
     @Test
