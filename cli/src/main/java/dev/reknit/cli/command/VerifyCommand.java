@@ -215,13 +215,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
             // The store is read for its bytes, for three indexes of its objects, and for their states.
             Folder counted = progress.of(folder, 5 * StoreFiles.bytes(folder));
-            return Findings.of(counted, arguments.keys()).withStates(counted, arguments.keys(), object -> {
-                progress.erase();
-                spec.commandLine()
-                        .getErr()
-                        .println("Only the files of " + Texts.object(object)
-                                + " were checked. To read its state too, raise -Xmx in JAVA_OPTS.");
-            });
+            return Findings.of(counted, arguments.keys()).withStates(counted, arguments.keys());
         }
     }
 }

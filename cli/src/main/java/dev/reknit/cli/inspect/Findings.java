@@ -21,7 +21,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -89,12 +88,8 @@ public record Findings(
         }
     }
 
-    /**
-     * Also reads each state that {@code export} would, unless damage is known already.
-     *
-     * @param skipped receives the objects that are too large for the heap
-     */
-    public Findings withStates(Folder folder, @Nullable KeyProvider keys, Consumer<Identity> skipped) {
+    /** Also reads each state that {@code export} would, unless damage is known already. */
+    public Findings withStates(Folder folder, @Nullable KeyProvider keys) {
         if (exitCode() != 0) {
             return this;
         }
@@ -106,10 +101,7 @@ public record Findings(
             for (Iterator<StoredObject> all = Holdings.of(store).all().iterator(); all.hasNext(); ) {
                 batch.add(all.next().identity());
                 if (batch.size() == BATCH_OBJECTS || !all.hasNext()) {
-                    states.check(
-                            batch,
-                            (object, why) -> found.add(Texts.object(object) + " cannot be read: " + why),
-                            skipped);
+                    states.check(batch, (object, why) -> found.add(Texts.object(object) + " cannot be read: " + why));
                     batch.clear();
                 }
             }

@@ -125,7 +125,9 @@ class CopyCostTest {
 
     @Test
     void objectLargerThanTheHeap_endsTheCommand_withTheRemedy() throws Exception {
-        assertThat(reknit(3, "-Xmx16m", "export", journal(1, 6_000_000))).contains("Out of memory", "JAVA_OPTS");
+        Path source = journal(1, 6_000_000);
+        assertThat(reknit(3, "-Xmx16m", "export", source)).contains("Out of memory", "JAVA_OPTS");
+        assertThat(reknit(3, "-Xmx16m", "verify", source)).contains("Out of memory", "JAVA_OPTS");
     }
 
     /** Runs the command line as on a terminal, and returns its stderr. */

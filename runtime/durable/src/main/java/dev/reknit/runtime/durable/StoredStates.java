@@ -15,7 +15,6 @@ import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoredStates {
-    /** The memory that checking a state may take, for its bytes and the index of its parts. */
-    private static final int HEAP_PER_STORED_BYTE = 16;
-
     private final Instant time;
     private final Timeline timeline;
     private final long last;
@@ -97,19 +93,10 @@ public final class StoredStates {
      * Checks that the records of some objects add up to complete states. Cheaper than {@link #read}.
      *
      * @param unreadable receives each object that has no such state, with the reason
-     * @param skipped receives the objects that are too large for the heap
      */
     @Internal
-    public void check(List<Identity> identities, BiConsumer<Identity, String> unreadable, Consumer<Identity> skipped) {
-        List<Identity> fitting = new ArrayList<>();
-        for (Identity each : identities) {
-            if (recipe(each).bytes() > Runtime.getRuntime().maxMemory() / HEAP_PER_STORED_BYTE) {
-                skipped.accept(each);
-            } else {
-                fitting.add(each);
-            }
-        }
-        load(fitting, (identity, recipe, past) -> {
+    public void check(List<Identity> identities, BiConsumer<Identity, String> unreadable) {
+        load(identities, (identity, recipe, past) -> {
             CheckpointHeader header = past.header();
             if (!recipe.isKnown()) {
                 unreadable.accept(identity, "Its state needs a checkpoint that is missing");
