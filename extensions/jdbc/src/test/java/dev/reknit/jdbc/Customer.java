@@ -45,5 +45,10 @@ public interface Customer {
 
         /** Returns the number of bookings, including failed ones, from an ephemeral field. */
         int attempts();
+
+        /** Sets a transient field of the object and of two parts, and an ephemeral field of a part. */
+        void listen(Runnable listener);
+
+        List<Runnable> listeners();
     }
 }

@@ -80,12 +80,44 @@ class SharedCachesTest {
     }
 
     @Test
-    void rollback_hasAfterRecoveryRebuildItsIndex() {
+    void rollback_keepsListenersThatWereSetBeforeTheCall() {
+        Runnable first = () -> {};
+        Runnable second = () -> {};
+        here.book(10);
+        here.listen(first);
+
+        rollBack(here, this::bookAndCache);
+        assertThat(here.listeners()).containsOnly(first);
+
+        here.atomically(() -> {
+            here.listen(second);
+            rollBack(here, this::bookAndCache);
+        });
+        assertThat(here.listeners()).containsOnly(second);
+        assertThat(here.totals()).containsOnly(10L);
+    }
+
+    @Test
+    void foreignChange_keepsTheEphemeralFieldOfAPart() {
+        Runnable service = () -> {};
+        here.book(10);
+        here.listen(service);
+        there.book(5);
+        assertThat(here.listeners()).containsExactly(null, null, null, service);
+    }
+
+    @Test
+    void rollback_withAfterRecovery_keepsTheParts_andNamesTheIndex() {
         Customer indexed = one.customer(WovenClasses.load("IndexedCustomer"), "ann");
         indexed.move(indexed.home(), "Hull");
+        Object office = indexed.office();
 
         rollBack(indexed, () -> indexed.move(indexed.home(), "Ely"));
 
+        assertThat(indexed.office()).isSameAs(office);
+        assertThat(one.warnings()).last().asString().contains("SHARED_FIELD_NOT_RESET", "IndexedCustomer.cities");
+
+        other.customer(WovenClasses.load("IndexedCustomer"), "ann").open("Bath");
         assertThat(((IntSupplier) indexed).getAsInt()).isEqualTo(1);
     }
 

@@ -5,6 +5,7 @@ import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
 import dev.reknit.jdbc.Customer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Has lazy caches in itself, in a part that a reload keeps, and in parts that it replaces. */
@@ -13,6 +14,7 @@ public class BilledCustomer extends PlainCustomer implements Customer.Billed {
     private final Ledger ledger = new Ledger();
     private final List<Ledger> years = new ArrayList<>();
     private transient Long total;
+    private transient Runnable listener;
 
     @Ephemeral
     private int attempts;
@@ -22,6 +24,10 @@ public class BilledCustomer extends PlainCustomer implements Customer.Billed {
         final transient StringBuilder notes = new StringBuilder();
         final transient Object lock = new Object();
         transient long total = -1;
+        transient Runnable listener;
+
+        @Ephemeral
+        Runnable service;
 
         void add(long amount) {
             amounts.add(amount);
@@ -59,6 +65,19 @@ public class BilledCustomer extends PlainCustomer implements Customer.Billed {
             total = ledger.total();
         }
         return List.of(total, ledger.total(), years.isEmpty() ? 0 : years.get(0).total());
+    }
+
+    @Override
+    public void listen(Runnable added) {
+        listener = added;
+        ledger.listener = added;
+        years.get(0).listener = added;
+        ledger.service = added;
+    }
+
+    @Override
+    public List<Runnable> listeners() {
+        return Arrays.asList(listener, ledger.listener, years.get(0).listener, ledger.service);
     }
 
     @Override

@@ -77,7 +77,7 @@ public enum StoreCode implements Condition {
             WARN,
             "transient field keeps its contents after a rollback or a change of another process",
             "field",
-            "create a cache at its first use, in a non-final field; mark any other field @Ephemeral"),
+            "create a cache at its first use, and set it to null at each change; mark any other field @Ephemeral"),
     SHARED_OBJECT_OWNED(
             WARN,
             "object of a shared store constructed with new, other processes cannot use it, and it can change"

@@ -41,6 +41,7 @@ final class LogScope extends CopyingScope {
     private boolean committed;
 
     private final Compensations compensations = new Compensations();
+    private @Nullable ScopeCaches caches;
 
     /** The copies of objects that this scope has passed to code without barriers; null until there is one. */
     private @Nullable ScopeTouches touches;
@@ -144,6 +145,7 @@ final class LogScope extends CopyingScope {
                 LogScope call = log.scope(i);
                 if (call.self != null) {
                     scope.copyRoots(Objects.requireNonNull(call.plan), call.self, null);
+                    scope.captureCaches(call.self, null);
                 }
             }
         } finally {
@@ -174,11 +176,25 @@ final class LogScope extends CopyingScope {
             if (lock == null && arguments != null) {
                 copyLocked(self, arguments);
             }
+            captureCaches(self, arguments);
             return this;
         } catch (Throwable failure) {
             end();
             throw failure;
         }
+    }
+
+    private void captureCaches(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
+        if (log.completion != null) {
+            caches().capture(self, arguments);
+        }
+    }
+
+    ScopeCaches caches() {
+        if (caches == null) {
+            caches = new ScopeCaches();
+        }
+        return caches;
     }
 
     /** Copies the state to verify. Enclosing scopes also copy a newly locked durable object, which stays locked. */
@@ -592,6 +608,9 @@ final class LogScope extends CopyingScope {
             keep(taken, known);
         }
         compensating.forEach(Runnable::run);
+        if (caches != null) {
+            caches.rolledBack(restored > 0);
+        }
         if (restored > 0 && log.completion != null) {
             log.completion.rolledBack(this::isIdle);
         }
@@ -643,6 +662,9 @@ final class LogScope extends CopyingScope {
             if (depth > 0) {
                 log.scope(depth - 1).touches().adopt(own);
             }
+        }
+        if (caches != null) {
+            caches.end(depth == 0 ? null : log.scope(depth - 1).caches());
         }
         compensations.end(depth == 0 ? null : log.scope(depth - 1).compensations);
         plan = null;

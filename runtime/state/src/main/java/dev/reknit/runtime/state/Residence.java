@@ -61,6 +61,21 @@ public interface Residence {
     @Internal
     default void returned(Object result) {}
 
+    /** Returns a task that gives the object's transient fields their current values again; null if none is needed. */
+    @Internal
+    default @Nullable Runnable captureCaches() {
+        return null;
+    }
+
+    /** Has the innermost open call, if any, {@linkplain #captureCaches capture} an object that it has just locked. */
+    @Internal
+    static void captureInOpenCall(Residence object) {
+        UndoLog log = UndoLog.ofThread();
+        if (log.depth() > 0) {
+            log.scope(log.depth() - 1).caches().capture(object);
+        }
+    }
+
     /** Runs before the default {@link #enter} takes the lock. */
     void awaitHandover();
 

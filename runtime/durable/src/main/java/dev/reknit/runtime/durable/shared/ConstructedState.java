@@ -28,9 +28,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resets the caches of a shared object after a change of another process, and after a rollback. The rule is the same
- * for the object and its parts: non-final {@link UnsavedFields} return to their constructed values, and no object in
- * them is cleared. A rollback leaves {@code Ephemeral} fields alone, as in every store.
+ * Resets the caches of a shared object. After a change of another process, non-final {@link UnsavedFields} return to
+ * their constructed values. After a rollback, transient fields return to their values before the call, since they may
+ * hold services. No object in them is cleared.
  *
  * <p>Thread-safe, but the methods that read the state need the object's lock.
  */
@@ -41,6 +41,9 @@ final class ConstructedState {
     /** The resettable fields of the object, and of the parts that its constructor has created. */
     @GuardedBy("this")
     private final Map<Object, List<Slot>> slots = new IdentityHashMap<>(1);
+
+    /** The transient fields of the object and its {@link #keptParts}. Each call captures them. */
+    private final List<Slot> captured = new ArrayList<>(0);
 
     /** Whether the constructor has returned, and the factory has not. */
     @GuardedBy("this")
@@ -89,6 +92,12 @@ final class ConstructedState {
                 slots.computeIfAbsent(part, any -> new ArrayList<>()).add(new Slot(each, part));
             }
         }
+        if (!slots.isEmpty()) {
+            for (Object part : keptParts()) {
+                captured.addAll(slots.getOrDefault(part, List.of()));
+            }
+            captured.removeIf(each -> !UnsavedFields.mayBeCache(each.field));
+        }
         this.image = !durable.type().logsEffects() ? StateImage.of(self, types) : null;
     }
 
@@ -112,50 +121,73 @@ final class ConstructedState {
 
     /** Prepares a reload, because recovery expects a newly constructed object. */
     void restore() {
-        reset(keptParts(), any -> true);
+        resetUnsavedFields();
+        keptParts().forEach(each -> reset(each, UnsavedFields::mayBeCache));
         if (image != null) {
             image.fill(self);
         }
     }
 
-    /** Resets the object and its constructed parts. That suffices after catching up, when no part has a cache. */
+    /** Resets the object without its parts. That suffices after catching up, when no part has a cache. */
     void resetUnsavedFields() {
-        reset(Set.of(), any -> true);
+        reset(self, any -> true);
     }
 
-    private synchronized void reset(Set<Object> parts, Predicate<Field> selected) {
+    private synchronized void reset(Object part, Predicate<Field> selected) {
         factoryReturned();
-        forEachSlot(each -> {
-            if (selected.test(each.field)) {
-                each.reset();
-            }
-        });
-        for (Object each : parts) {
-            if (!slots.containsKey(each)) {
-                UnsavedFields.of(each.getClass()).resetAsRecovered(each, types, selected);
-            }
+        List<Slot> known = slots.get(part);
+        if (known == null) {
+            UnsavedFields.of(part.getClass()).resetAsRecovered(part, types, selected);
+        } else {
+            known.stream().filter(each -> selected.test(each.field)).forEach(Slot::reset);
         }
+    }
+
+    /** Returns a task that gives the {@link #captured} fields their current values again; null if there are none. */
+    @Nullable
+    Runnable captureCaches() {
+        if (captured.isEmpty()) {
+            return null;
+        }
+        List<Slot> now =
+                captured.stream().map(each -> new Slot(each.field, each.holder)).toList();
+        return () -> now.forEach(Slot::reset);
     }
 
     /**
-     * Resets all caches in place, so that the parts which callers hold stay valid. Searches the state only if a part may
-     * have a cache.
+     * Resets the immutable values in the parts that calls do not capture, because there may be any number of them. Other
+     * objects may be listeners or owners, and stay. Searches the state only if a part may have a cache.
      *
      * @param saved the classes of the saved state
-     * @param notReset receives the names of the fields that keep a mutable object
-     * @return false if nothing was reset, because {@code AfterRecovery} methods have to rebuild the caches in a reload
+     * @param notReset receives the names of the fields that may be stale
      */
-    boolean resetAfterRollback(List<Class<?>> saved, Consumer<String> notReset) {
+    void resetAfterRollback(List<Class<?>> saved, Consumer<String> notReset) {
         boolean isInParts = saved.stream()
                 .anyMatch(
                         each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache());
-        if (isRebuilt(self.getClass()) || saved.stream().anyMatch(ConstructedState::isRebuilt)) {
-            return !isInParts && !UnsavedFields.of(self.getClass()).mayHaveCache();
+        if (!isInParts && !UnsavedFields.of(self.getClass()).mayHaveCache()) {
+            return;
         }
-        Set<Object> parts = isInParts ? allParts(self) : Set.of();
-        reset(parts, UnsavedFields::mayBeCache);
-        report(parts, notReset);
-        return true;
+        boolean isRebuilt = isRebuilt(self.getClass()) || saved.stream().anyMatch(ConstructedState::isRebuilt);
+        Set<Object> restored = Collections.newSetFromMap(new IdentityHashMap<>());
+        captured.forEach(each -> restored.add(each.holder));
+        Set<Object> parts = isInParts ? allParts(self) : keptParts();
+        for (Object each : parts) {
+            UnsavedFields fields = UnsavedFields.of(each.getClass());
+            if (fields.mayHaveCache() && each != self && !restored.contains(each)) {
+                if (isRebuilt) {
+                    fields.reportAll(notReset); // Only a recovery would set them again.
+                } else {
+                    reset(each, field -> UnsavedFields.mayBeCache(field) && holdsValue(field, each));
+                }
+            }
+            fields.reportMutable(each, parts, notReset);
+        }
+    }
+
+    private static boolean holdsValue(Field field, Object part) {
+        Object value = Instances.get(field, part);
+        return value != null && !InstanceLock.isDurable(value) && ResultKinds.isValue(value, part);
     }
 
     /** Names the fields of a new object and its parts that keep a mutable object. */

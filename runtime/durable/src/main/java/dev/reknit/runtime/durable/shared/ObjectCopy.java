@@ -421,6 +421,21 @@ final class ObjectCopy {
         }
     }
 
+    /** As {@link ConstructedState#captureCaches}. The task has no effect once the object has been released. */
+    @Nullable
+    Runnable captureCaches() {
+        Runnable restoring = constructed.captureCaches();
+        if (restoring == null) {
+            return null;
+        }
+        long held = changes();
+        return () -> {
+            if (changes() == held) {
+                restoring.run();
+            }
+        };
+    }
+
     /** @param isIdle whether no method of the object is running, which could rely on its unsaved fields */
     void rolledBack(boolean isIdle) {
         hasRolledBack = true;
@@ -446,8 +461,9 @@ final class ObjectCopy {
     /** Returns false if the object has to be reloaded instead. */
     private boolean resetCaches() {
         try {
-            return constructed.resetAfterRollback(
+            constructed.resetAfterRollback(
                     durable.unsaved().foreign(INDEPENDENT).classes(), home::reportNotReset);
+            return true;
         } catch (RuntimeException | VirtualMachineError unfinished) {
             return false; // The rollback has to end. The reload reports a failure that persists.
         }

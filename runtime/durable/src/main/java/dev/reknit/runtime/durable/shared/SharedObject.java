@@ -100,6 +100,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             takeLock.run(); // The call may read, and is rejected if it writes.
         } else {
             enter(SharedCall.ofThread(), limitNanos < 0 ? store.timeoutNanos() : limitNanos, takeLock);
+            Residence.captureInOpenCall(this);
         }
     }
 
@@ -297,6 +298,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     private boolean isBetweenCalls() {
         HeldLocks unit = HeldLocks.current();
         return unit != null && isRetained() && unit.isBetweenCalls();
+    }
+
+    @Override
+    public @Nullable Runnable captureCaches() {
+        return isRetained() ? copy.captureCaches() : null;
     }
 
     @Override

@@ -137,8 +137,20 @@ final class UnsavedFields {
         for (Field each : reportable) {
             Object value = Instances.get(each, holder);
             if (!CopyRules.isStable(value) && !ResultKinds.isValue(value, holder) && !parts.contains(value)) {
-                to.accept(each.getDeclaringClass().getName() + '.' + each.getName());
+                to.accept(name(each));
             }
         }
+    }
+
+    /** Names the non-final transient fields. */
+    void reportAll(Consumer<String> to) {
+        resettable.stream()
+                .filter(UnsavedFields::mayBeCache)
+                .map(UnsavedFields::name)
+                .forEach(to);
+    }
+
+    private static String name(Field field) {
+        return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 }
