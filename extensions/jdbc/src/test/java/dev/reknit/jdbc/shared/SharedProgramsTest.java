@@ -7,6 +7,8 @@ import dev.reknit.jdbc.Customer;
 import dev.reknit.jdbc.Customer.Address;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
+import dev.reknit.runtime.state.InstanceLock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +88,17 @@ class SharedProgramsTest {
             }
             default -> change(customer, random);
         }
-        return random.nextBoolean() ? describe(elsewhere) : "";
+        String result = random.nextBoolean() ? describe(elsewhere) : "";
+        awaitCheckpoint(customer);
+        awaitCheckpoint(elsewhere);
+        return result;
+    }
+
+    /** A background checkpoint would make another process reload between a getter and the change of its part. */
+    private static void awaitCheckpoint(Customer customer) {
+        while (InstanceLock.of(customer).residence() instanceof CheckpointRequests shared && shared.isRequested()) {
+            Thread.yield();
+        }
     }
 
     private static void change(Customer customer, SplittableRandom random) {
