@@ -36,6 +36,14 @@ record Mistake(String name, String saved, String wrong, String advice, String ri
         return "@Checkpointed(" + attributes + ") " + plain(members);
     }
 
+    /**
+     * Returns a class whose calls stay in the journal. A call within an unjournaled one would otherwise cause a checkpoint
+     * after two idle seconds, which a slow run reaches.
+     */
+    static String replayed(String members) {
+        return durable("journal = JournalMode.CALLS, interval = 3600", members);
+    }
+
     static String plain(String members) {
         return "class Self { " + members + " }";
     }

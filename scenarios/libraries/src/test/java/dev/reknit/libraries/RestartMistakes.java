@@ -40,7 +40,7 @@ final class RestartMistakes {
             + " private Object readResolve() { Part fast = new Fast(); fast.size = size; return fast; }";
 
     private static final String ADDING =
-            durable(CALLS, COUNT + "@Journaled void add(int more) { n += more; } void step() { add(1); }");
+            Mistake.replayed(COUNT + "@Journaled void add(int more) { n += more; } void step() { add(1); }");
 
     private static final String RATED = caller(
                     "data.step();",

@@ -261,18 +261,14 @@ final class UpgradeMistakes {
                             durable(COPYING.formatted(""))),
                     afterUpgrade(
                             "Versioned",
-                            durable(
-                                    "journal = JournalMode.CALLS",
+                            Mistake.replayed(
                                     COUNT
                                             + "@Journaled void add(List<String> all) { n += all.size(); } void step() { add(List.of(\"a\")); }"),
-                            durable(
-                                    "journal = JournalMode.CALLS",
-                                    COUNT
-                                            + "@Journaled void add(List<Integer> all) { n += all.get(0); } void step() { }"),
+                            Mistake.replayed(COUNT
+                                    + "@Journaled void add(List<Integer> all) { n += all.get(0); } void step() { }"),
                             "give the new one the next version",
                             "6",
-                            durable(
-                                    "journal = JournalMode.CALLS",
+                            Mistake.replayed(
                                     COUNT
                                             + "@Journaled(name = \"add\") void addTexts(List<String> all) { n += all.size(); } @Journaled(version = 2) void add(List<Integer> all) { n += all.get(0); } void step() { add(List.of(5)); }")),
                     afterUpgrade(
