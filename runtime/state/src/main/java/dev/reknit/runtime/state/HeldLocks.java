@@ -258,6 +258,21 @@ public abstract class HeldLocks {
         keep(lock, heldBefore);
     }
 
+    /** Locks an object of this process if its lock can be {@linkplain #borrow borrowed}, and returns whether it has. */
+    @Internal
+    public final boolean lockIfIdle(Object object, Predicate<Thread> isBackground, Object name) {
+        InstanceLock lock = InstanceLock.of(object);
+        int heldBefore = lock.getHoldCount();
+        retain(object, lock);
+        if (!borrow(lock, isBackground, name)) {
+            return false;
+        }
+        lock.countCall();
+        lock.holder(this);
+        keep(lock, heldBefore);
+        return true;
+    }
+
     /**
      * Acquires a lock temporarily, unless a call holds it; the caller must release the lock. This method never waits
      * for a call, so it need not follow the lock order.

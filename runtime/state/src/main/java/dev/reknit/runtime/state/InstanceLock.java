@@ -335,9 +335,20 @@ public final class InstanceLock extends ReentrantLock {
         if (!tryLock()) {
             new LockWait(this, object, site).enter();
         }
+        countCall();
+    }
+
+    void countCall() {
         if (PartOwners.isUsed() && getHoldCount() == 1) {
             calls = calls() + 1;
         }
+    }
+
+    /** Returns whether the thread that holds this lock is blocked, waiting or sleeping. */
+    @Internal
+    public boolean isHolderWaiting() {
+        Thread thread = getOwner();
+        return thread != null && thread.getState() != Thread.State.RUNNABLE;
     }
 
     int calls() {

@@ -58,6 +58,7 @@ final class ScopeTouches {
     /** Copies a part of a durable object that is not locked, unless it has a copy. */
     void addUnlocked(Object part, PartLayout layout, UnlockedUse use) {
         if (!contains(part)) {
+            use.add(part);
             Touch touch = new Touch(part, layout, true, log.mark());
             touch.unlocked = use;
             append(touch);
@@ -75,6 +76,10 @@ final class ScopeTouches {
 
     boolean contains(Object object) {
         return byObject.containsKey(object);
+    }
+
+    boolean isStale(Object object) {
+        return contains(object) && current(object) == null;
     }
 
     /** Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. */

@@ -4,7 +4,9 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.internal.Internal;
 import java.lang.ref.WeakReference;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -31,6 +33,7 @@ public abstract class StateParts {
     private boolean assumedOutside;
     private boolean joined;
     private @Nullable List<WeakReference<StateParts>> asOwner;
+    private @Nullable Map<Object, UnlockedUse.Users> unlockedUsers;
 
     /** Whether an object belongs to a state. The constants are in increasing order of certainty that it belongs. */
     enum Membership {
@@ -108,6 +111,20 @@ public abstract class StateParts {
         return PartOwners.unlocked(part).stream()
                 .flatMap(each -> Stream.ofNullable(each.root()))
                 .toList();
+    }
+
+    /** Returns whether another call may have made the change that the running one has found in an unlocked part. */
+    @Internal
+    public static boolean isUsedByAnother(Object part, UndoLog log) {
+        return log.scope(log.depth() - 1).touches().isStale(part);
+    }
+
+    /** Returns the parts that running calls use without the lock. Needs no lock. */
+    final synchronized Map<Object, UnlockedUse.Users> unlockedUsers() {
+        if (unlockedUsers == null) {
+            unlockedUsers = new IdentityHashMap<>(2);
+        }
+        return unlockedUsers;
     }
 
     final Membership membership(Object object) {

@@ -131,7 +131,7 @@ final class Touch {
 
     /** Returns whether restoring this copy could undo the change of another call. */
     boolean isStale() {
-        return unlocked != null && unlocked.isOverlapped();
+        return unlocked != null && unlocked.isOverlapped(object);
     }
 
     /** Returns a new copy of the object's current contents. */

@@ -176,7 +176,8 @@ final class Touches {
         Object root = found.isEmpty() ? null : found.get(0).root();
         LogScope scope = log.scope(log.depth() - 1);
         if (root != null && !scope.hasCopied(object) && !scope.touches().contains(object)) {
-            UnlockedUse use = UnlockedUse.begin(found.get(0), InstanceLock.of(root));
+            UnlockedUse use = new UnlockedUse(found.get(0), InstanceLock.of(root));
+            log.afterwards(use::end);
             try {
                 new PartWalk(
                                 found,

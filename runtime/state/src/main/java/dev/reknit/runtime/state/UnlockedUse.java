@@ -1,22 +1,70 @@
 package dev.reknit.runtime.state;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
 /**
  * A call's use of the parts of a durable object that it has not locked. Locking at the first use would make calls that
- * only read exclude each other.
- *
- * @param calls the number of calls that had acquired the owner's lock
- * @param wasIdle whether none of them was running
+ * only read exclude each other. Used by one thread.
  */
-record UnlockedUse(StateParts owner, InstanceLock lock, int calls, boolean wasIdle) {
+final class UnlockedUse {
+    private final StateParts owner;
+    private final InstanceLock lock;
+    private final Map<Object, Users> running;
+    private final List<Object> parts = new ArrayList<>(2);
 
-    static UnlockedUse begin(StateParts owner, InstanceLock lock) {
-        int calls = lock.calls();
-        Thread holder = lock.owner();
-        return new UnlockedUse(owner, lock, calls, holder == null || owner.isBackground(holder));
+    /** The number of calls that had acquired the owner's lock. */
+    private final int calls;
+
+    /** Whether none of those calls was running. */
+    private final boolean wasIdle;
+
+    /** The running uses of one part. Guarded by the map that holds them. */
+    static final class Users {
+        private final Thread first = Thread.currentThread();
+        private int count;
+        private boolean areConcurrent;
     }
 
-    /** Returns whether another call may have changed the parts since, so that their copies must not be restored. */
-    boolean isOverlapped() {
-        return !wasIdle || lock.calls() - calls > (lock.isHeldByCurrentThread() ? 1 : 0);
+    UnlockedUse(StateParts owner, InstanceLock lock) {
+        this.owner = owner;
+        this.lock = lock;
+        running = owner.unlockedUsers();
+        calls = lock.calls();
+        Thread holder = lock.owner();
+        wasIdle = holder == null || owner.isBackground(holder);
+    }
+
+    StateParts owner() {
+        return owner;
+    }
+
+    /** Adds a part, before it is copied. */
+    void add(Object part) {
+        synchronized (running) {
+            Users users = running.computeIfAbsent(part, any -> new Users());
+            users.count++;
+            users.areConcurrent |= users.first != Thread.currentThread();
+            parts.add(part);
+        }
+    }
+
+    /** Ends this use, after the outermost call. */
+    void end() {
+        synchronized (running) {
+            parts.forEach(each -> running.computeIfPresent(each, (part, users) -> --users.count == 0 ? null : users));
+        }
+    }
+
+    /** Returns whether another call may have changed a part since, so that its copy must not be restored. */
+    boolean isOverlapped(Object part) {
+        if (!wasIdle || lock.calls() - calls > (lock.isHeldByCurrentThread() ? 1 : 0)) {
+            return true;
+        }
+        synchronized (running) {
+            Users users = running.get(part);
+            return users == null || users.areConcurrent;
+        }
     }
 }

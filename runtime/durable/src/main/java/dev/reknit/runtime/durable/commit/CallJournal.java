@@ -38,6 +38,9 @@ public abstract class CallJournal implements JournalMode {
     /** Whether the state was encoded since the last {@link #commitRestoredParts}. */
     private volatile boolean encoded;
 
+    /** Whether {@link OtherOwners} has waited in vain for the lock since the state was last encoded. */
+    volatile boolean isStalled;
+
     /** Selects a journal mode. */
     public interface Factory {
         CallJournal create(ObjectContext object, ChangeListener listener);
@@ -192,6 +195,9 @@ public abstract class CallJournal implements JournalMode {
     public final void beforeEncoding() {
         if (!encoded) {
             encoded = true;
+        }
+        if (isStalled) {
+            isStalled = false;
         }
     }
 

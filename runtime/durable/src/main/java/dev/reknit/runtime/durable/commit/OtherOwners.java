@@ -10,38 +10,67 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
-import java.util.LinkedHashSet;
+import dev.reknit.runtime.store.IoThread;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Commits the changes that a call has made directly to parts of durable objects that it has not locked. */
 final class OtherOwners {
-    private OtherOwners() {}
+    /** The number of times that a commit waits {@linkplain CallJournal#betweenCalls briefly} for a running call. */
+    private static final int MAX_WAITS = 100;
+
+    private final UndoLog log;
+    private final Consumer<ObjectContext> await;
+
+    /** The changed parts that their owners commit after the call. */
+    private final Map<CommitTarget, List<Object>> deferred = new LinkedHashMap<>();
+
+    private OtherOwners(UndoLog log, Consumer<ObjectContext> await) {
+        this.log = log;
+        this.await = await;
+    }
 
     /**
-     * Locks the owners of the unwoven parts that an atomic unit has changed, so that they commit with it.
+     * Locks the idle owners of the unwoven parts that an atomic unit has changed, so that they commit with it. Waiting for
+     * a busy owner could deadlock, so that owner commits once the unit has released its locks.
      *
+     * @return the parts that are saved apart from the unit
      * @throws dev.reknit.RefusedCallException if an owner has other copies, which may have changed meanwhile
      */
-    static void lock(AtomicUnit unit, UndoLog log) {
+    static List<Object> lock(AtomicUnit unit, UndoLog log) {
+        OtherOwners busy = new OtherOwners(
+                log, each -> each.store().storage().awaitDurable(each.log().last()));
+        List<Object> apart = new ArrayList<>();
         for (Object part : WrittenObjects.since(log, 0)) {
             for (Object root : StateParts.unlockedOwners(part)) {
                 if (InstanceLock.listenerOf(root) instanceof CommitTarget target
                         && target.calls().object().saves()) {
-                    if (isOnlyCopy(target.calls().object())) {
-                        unit.lock(root, unit.site());
+                    ObjectContext owner = target.calls().object();
+                    if (isOnlyCopy(owner)) {
+                        if (!unit.lockIfIdle(root, IoThread.class::isInstance, owner)) {
+                            busy.defer(target, part);
+                            apart.add(part);
+                        }
+                    } else if (StateParts.isUsedByAnother(part, log)) {
+                        apart.add(part); // The unit may only have read the part, and could not roll it back.
                     } else if (target.calls()
                             .betweenCalls(() -> target.calls().forCommit().has(part))) {
-                        throw UnitChanges.notLocked(unit, part, target.calls().object());
+                        throw UnitChanges.notLocked(unit, part, owner);
                     }
                 }
             }
         }
+        return apart;
     }
 
     /** Has the owners of the parts that a journaled call has changed commit them, once the call has released its lock. */
     static void commitAfter(JournaledMethod method, CommitView own, UndoLog log, int from) {
-        Set<CommitTarget> owners = new LinkedHashSet<>();
+        OtherOwners owners =
+                new OtherOwners(log, each -> each.log().awaitCall(each.log().last(), method));
         for (Object part : WrittenObjects.since(log, from)) {
             for (Object root : own.table().isKnown(part) ? List.of() : ownersOf(part)) {
                 // An unsettled object was changed by a call of its own, whose annotation decides when the change is
@@ -50,15 +79,21 @@ final class OtherOwners {
                         && target.calls().object().saves()
                         && target.calls().object().isSettled()
                         && !target.calls().object().lock().isHeldByCurrentThread()) {
-                    if (!(part instanceof Marked)) {
+                    if (isOnlyCopy(target.calls().object())) {
+                        owners.defer(target, part);
+                    } else if (!(part instanceof Marked) && !StateParts.isUsedByAnother(part, log)) {
                         target.calls().forCommit().written(part);
-                    }
-                    if (isOnlyCopy(target.calls().object()) && owners.add(target)) {
-                        log.afterwards(() -> commit(target, method));
                     }
                 }
             }
         }
+    }
+
+    private void defer(CommitTarget target, Object part) {
+        if (deferred.isEmpty()) {
+            log.afterwards(() -> deferred.forEach(this::commit));
+        }
+        deferred.computeIfAbsent(target, any -> new ArrayList<>()).add(part);
     }
 
     private static List<Object> ownersOf(Object part) {
@@ -72,23 +107,42 @@ final class OtherOwners {
         return !owner.isMovable() && !owner.hasReplicas();
     }
 
-    /** Does not wait for a long call on the owner, which may be waiting for this thread. That call commits the change. */
-    private static void commit(CommitTarget target, JournaledMethod method) {
+    private void commit(CommitTarget target, List<Object> parts) {
         CallJournal journal = target.calls();
         ObjectContext owner = journal.object();
+        boolean wasInterrupted = Thread.interrupted();
         try {
-            boolean isAppended = journal.betweenCalls(() -> {
+            parts.stream().filter(each -> !(each instanceof Marked)).forEach(journal.forCommit()::written);
+            runWhenIdle(journal, () -> {
                 if (owner.saves()) {
                     journal.save();
                     target.changedByUnit();
                 }
-                return owner.saves();
+                return true;
             });
-            if (isAppended) {
-                owner.log().awaitCall(owner.log().last(), method);
+            if (owner.saves() && owner.log().last() != 0) {
+                await.accept(owner);
             }
         } catch (RuntimeException | VirtualMachineError failure) {
             owner.store().failed(owner, failure);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Gives up on a call that waits itself, possibly for this thread. The owner's next commit then has the change. */
+    private static void runWhenIdle(CallJournal journal, BooleanSupplier action) {
+        InstanceLock lock = journal.object().lock();
+        if (journal.isStalled && lock.isLocked()) {
+            return;
+        }
+        for (int waits = 1; !journal.betweenCalls(action); waits++) {
+            if (waits == MAX_WAITS || lock.isHolderWaiting()) {
+                journal.isStalled = true;
+                return;
+            }
         }
     }
 }

@@ -64,11 +64,9 @@ public final class UnitChanges implements ChangedObjects {
      * @throws IllegalStateException if one of the objects is not saved
      */
     public static void join(AtomicUnit unit, UndoLog log) {
-        if (StateParts.isAnyOwned()) {
-            OtherOwners.lock(unit, log);
-        }
+        List<Object> apart = StateParts.isAnyOwned() ? OtherOwners.lock(unit, log) : List.of();
         UnitChanges found = new UnitChanges(unit);
-        UnlockedParts.check(unit, log, found.locked);
+        UnlockedParts.check(unit, log, found.locked, apart);
         log.changedSince(0, found);
         found.addUntracked();
         found.addAudited();

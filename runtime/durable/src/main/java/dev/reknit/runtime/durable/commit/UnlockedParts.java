@@ -35,13 +35,15 @@ final class UnlockedParts {
     /**
      * Checks the {@linkplain WatchList watched parts} that this thread holds.
      *
+     * @param apart the parts that their owners save by themselves
      * @throws dev.reknit.RefusedCallException if the unit has changed one without the lock
      */
-    static void check(AtomicUnit unit, UndoLog log, List<CallJournal> locked) {
+    static void check(AtomicUnit unit, UndoLog log, List<CallJournal> locked, List<Object> apart) {
         if (!WatchList.isAnyHeldByThread()) {
             return;
         }
         UnlockedParts found = new UnlockedParts(log);
+        apart.forEach(each -> found.changed().remove(each));
         WatchList.drainHeldByThread((taken, keeper) -> {
             CommitView from = CommitView.of(keeper);
             if (from != null && locked.stream().noneMatch(each -> each.object() == from.object())) {

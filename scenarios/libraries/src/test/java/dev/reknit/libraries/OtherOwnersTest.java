@@ -1,0 +1,106 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.libraries.Program.Way;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Calls that use the parts of durable objects which they have not locked. */
+@Tag("integration")
+class OtherOwnersTest {
+    private static final String MAIN = "com.acme.Main";
+    private static final String ORDER = "package org.parts; public class Order { public int paid;"
+            + " public synchronized void pay() { paid++; } public synchronized int paid() { return paid; } }";
+
+    /** Each case pays the first order of shops of its own once, so that no later commit saves a missed change. */
+    private static final String PROGRAM = """
+            package com.acme;
+            import org.parts.Order;
+            public class Main {
+                static final List<Shop> shops = new ArrayList<>();
+                static final Phaser both = new Phaser(2);
+                static boolean changes;
+                static void meet() { both.arriveAndAwaitAdvance(); }
+                static void elsewhere(Runnable call) { CompletableFuture.runAsync(call).join(); }
+                static void together(Runnable one, Runnable other) {
+                    var first = CompletableFuture.runAsync(one).exceptionally(failure -> {
+                        failure.printStackTrace();
+                        Runtime.getRuntime().halt(1);
+                        return null;
+                    });
+                    other.run();
+                    first.join();
+                }
+                static Shop shop(String name) {
+                    Shop shop = new Shop(name);
+                    if (changes) shop.fill();
+                    shops.add(shop);
+                    return shop;
+                }
+                static void alone(String name, java.util.function.BiConsumer<Shop, Order> call) {
+                    Shop shop = shop(name);
+                    if (changes) call.accept(shop, shop.first());
+                }
+                static void crossing(String name, java.util.function.BiConsumer<Shop, Order> call) {
+                    Shop one = shop(name + 1), other = shop(name + 2);
+                    Order own = one.first(), foreign = other.first();
+                    if (changes) together(() -> call.accept(one, foreign), () -> call.accept(other, own));
+                }
+                public static void main(String[] arguments) {
+                    changes = arguments.length > 0;
+                    Shop till = new Shop("till");
+                    crossing("writers", Clerk::payOther);
+                    crossing("readers", Clerk::readOther);
+                    crossing("journaled", (shop, order) -> shop.pay(order, Main::meet));
+                    alone("waiting", (shop, order) -> shop.run(() -> elsewhere(() -> Clerk.pay(order))));
+                    alone("failed reader", (shop, order) -> together(() -> Clerk.paySlowly(order), () -> {
+                        try { Clerk.readAndFail(order); } catch (ArithmeticException expected) { meet(); }
+                    }));
+                    alone("interrupted", (shop, order) -> {
+                        till.pay(order, () -> Thread.currentThread().interrupt());
+                        if (!Thread.interrupted()) throw new AssertionError();
+                    });
+                    shops.forEach(each -> System.out.println(each.name + " " + each.paid()));
+                    Runtime.getRuntime().halt(0);
+                }
+            }
+            @Checkpointed(journal = JournalMode.EFFECTS) class Shop {
+                @Key final String name;
+                private final List<Order> orders = new ArrayList<>();
+                private int calls;
+                Shop(String name) { this.name = name; }
+                @Journaled void fill() { for (int i = 0; i < 100; i++) orders.add(new Order()); }
+                @Journaled void payFirst() { first().pay(); }
+                @Journaled void pay(Order order, Runnable then) { order.pay(); then.run(); }
+                @Journaled void run(Runnable task) { task.run(); calls++; }
+                Order first() { return orders.get(0); }
+                long paid() { return first().paid; }
+            }
+            class Clerk {
+                @Atomic static void pay(Order order) { order.pay(); }
+                @Atomic static void payOther(Shop shop, Order order) { order.pay(); Main.meet(); }
+                @Atomic static void readOther(Shop shop, Order order) {
+                    order.paid(); Main.meet(); shop.payFirst(); Main.meet();
+                }
+                @Atomic static void paySlowly(Order order) { Main.meet(); order.pay(); Main.meet(); Main.meet(); }
+                @Atomic static void readAndFail(Order order) {
+                    order.paid(); Main.meet(); Main.meet(); throw new ArithmeticException();
+                }
+            }
+            """;
+
+    @ParameterizedTest
+    @MethodSource("dev.reknit.libraries.RemediesTest#ways")
+    void calls_neitherDeadlockNorUndoEachOther_andSurviveAKill(Way way, @TempDir Path folder) throws Exception {
+        Project project = new Project(way, folder).unverified().module(ORDER).module(PROGRAM);
+
+        var live = project.run(MAIN, "change");
+
+        assertThat(live).isNotEmpty().allMatch(each -> each.endsWith(" 1"));
+        assertThat(project.run(MAIN)).isEqualTo(live);
+    }
+}
