@@ -239,8 +239,8 @@ public final class ObjectLoader implements ReadContext {
         return constructed;
     }
 
-    private boolean canResolve(ConstructorValues.Name name) {
-        return ConstructorValues.resolve(name, types, constructed) != null;
+    private boolean canResolve(StoredClass type, ByteInput in) {
+        return ConstructorValues.resolve(ConstructorValues.read(type.descriptor, in), types, constructed) != null;
     }
 
     @Override

@@ -23,7 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * Finds the stored objects that cannot be created because they refer, directly or indirectly, to a class or an enum
@@ -33,11 +33,11 @@ import java.util.function.Predicate;
 final class UnknownParts {
     private final StoredGraph stored;
     private final StateTypes types;
-    private final Predicate<ConstructorValues.Name> canResolve;
+    private final BiPredicate<StoredClass, ByteInput> canResolve;
     private final BitSet decided = new BitSet(0);
     private final BitSet unknown = new BitSet(0);
 
-    UnknownParts(StoredGraph stored, StateTypes types, Predicate<ConstructorValues.Name> canResolve) {
+    UnknownParts(StoredGraph stored, StateTypes types, BiPredicate<StoredClass, ByteInput> canResolve) {
         this.canResolve = canResolve;
         this.stored = stored;
         this.types = types;
@@ -135,7 +135,7 @@ final class UnknownParts {
                     && constants.find(type.descriptor.constants().get(index)) == null;
         }
         if (serializer.type() == ConstructorValues.Name.class) {
-            return !canResolve.test(ConstructorValues.read(type.descriptor, in));
+            return !canResolve.test(type, in);
         }
         for (int left = type.descriptor.kind() == Kind.CODEC ? in.countOfWhatIsLeft() : 0; left > 0; left--) {
             stored.scan().skip('L', in, null);
