@@ -189,6 +189,43 @@ class EditedClassesTest {
         assertThat(first.log() + second.log()).doesNotContain("WARN");
     }
 
+    @ParameterizedTest
+    @MethodSource("ways")
+    void wrapper_isSavedAgainAfterRecovery_andAsDataWhereEarlierReleasesMayReadIt(Way way) throws Exception {
+        Project project = new Project(way, folder).module("""
+            package com.acme.app;
+            import dev.reknit.runtime.encoding.*;
+            @Checkpointed public class Main {
+                record Flip(Comparator<Integer> order) implements Comparator<Integer> {
+                    public int compare(Integer a, Integer b) { return order.compare(b, a); }
+                }
+                static final Comparator<Integer> DOWN = new Flip((a, b) -> a - b);
+                static class Part { final Set<Integer> one = new TreeSet<>(DOWN), other = new TreeSet<>(DOWN); }
+                Part part;
+                @Journaled Object add() { if (part == null) part = new Part(); part.one.add(part.one.size()); return part.one; }
+                public static void main(String[] arguments) {
+                    System.out.println(new Main().add());
+                    if (arguments.length > 0) {
+                        ClassTable shared = new ClassTable();
+                        shared.allow(StateTypes.ofDurable(Main.class, List.of(Part.class.getName(), Flip.class.getName())));
+                        CallEncoding encoding = new CallEncoding(shared);
+                        encoding.begin().putReference(DOWN);
+                        encoding.end((object, number) -> false);
+                        System.out.println(new String(shared.describe(0)).contains("Main$Flip"));
+                        // Merged checkpoints list added elements last, which does not mean that the order was edited.
+                        Set<Integer> read = new TreeSet<>(new Flip(((Flip) DOWN).order()));
+                        read.add(1);
+                        new dev.reknit.runtime.encoding.types.SavedOrders().check(read, 2);
+                    }
+                }
+            }
+            """);
+
+        assertThat(project.run(MAIN, "share")).containsExactly("[0]", "true");
+        assertThat(project.log()).doesNotContain("WARN");
+        assertThat(project.run(MAIN)).containsExactly("[1, 0]");
+    }
+
     /** The release ran the first version once. */
     @ParameterizedTest
     @MethodSource("ways")

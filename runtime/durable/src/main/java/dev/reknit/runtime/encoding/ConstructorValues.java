@@ -255,7 +255,9 @@ public final class ConstructorValues {
                         !Modifier.isStatic(each.getModifiers()) && Comparator.class.isAssignableFrom(each.getType()));
     }
 
-    private static List<Object> all(@Nullable Object value) {
+    /** Returns the comparators and clocks {@linkplain #within within} a value. */
+    @Internal
+    public static List<Object> all(@Nullable Object value) {
         return within(value, each -> false);
     }
 
@@ -547,7 +549,12 @@ public final class ConstructorValues {
                                 + ". Restore the field, or annotate its replacement with @FormerNames(\""
                                 + name.owner + '.' + name.field + "\").");
             }
-            if (name.index < WholeComparators.FIRST && !ComparatorConstants.isConstant(name)) {
+            if (ComparatorConstants.isConstant(name)) {
+                if (!(Serializers.of(value.getClass()) instanceof RefusedSerializer)) {
+                    any = true;
+                    WholeComparators.recovered(value, from.graph().types());
+                }
+            } else if (name.index < WholeComparators.FIRST) {
                 from.checkOrders();
                 if (WholeComparators.isNamed(value) || (name.index < AMONG_ALL && isUnwoven(value))) {
                     from.graph().outdated(); // The stored index would change its meaning with the comparator.

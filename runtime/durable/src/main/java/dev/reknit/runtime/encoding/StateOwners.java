@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,12 @@ public interface StateOwners {
      * @throws StateReadException if the object cannot be created
      */
     Object find(Class<?> type, @Nullable String key);
+
+    /** Returns whether no other process reads the state meanwhile, as an earlier release does in a rolling update. */
+    @Internal
+    default boolean isExclusive() {
+        return false;
+    }
 
     /** Called when a reference to an object is written, which recovery may have to create from its key. */
     default void referredTo(Object object) {}

@@ -48,6 +48,11 @@ final class References implements StateOwners {
     }
 
     @Override
+    public boolean isExclusive() {
+        return !from.context().store().isOfOneObject();
+    }
+
+    @Override
     public void referredTo(Object object) {
         from.calls().referred().add(object);
     }

@@ -65,6 +65,11 @@ public final class ComparatorConstants {
         return order.getClass() == REVERSING;
     }
 
+    static boolean isReversedByConstant(Object order) {
+        Name name = find(order, null);
+        return name != null && name.index() == REVERSED;
+    }
+
     /** Returns the name of a comparator; null if no constant holds it. */
     public static @Nullable Name find(Object comparator, @Nullable StateTypes types) {
         Set<Class<?>> owners = new LinkedHashSet<>();

@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.ClassTable;
 import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.ConstructorValues.Name;
 import dev.reknit.runtime.encoding.ConstructorValues.Origin;
+import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import java.util.Collections;
 import java.util.Comparator;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,20 +64,48 @@ public final class WholeComparators {
         indexed(value).forEach((index, order) -> {
             // Reversing creates a new wrapper, or else returns the wrapped comparator, which others may hold.
             if ((index % 2 == 0 || !ComparatorConstants.isReversing(order)) && ConstructorValues.needsName(order)) {
-                NAMES.computeIfAbsent(order, any -> new Names())
-                        .origins
-                        .addIfAbsent(new Origin(new Name(owner, field, index), hasInitializer));
+                add(order, new Origin(new Name(owner, field, index), hasInitializer));
             }
         });
+    }
+
+    /** Names a wrapper that was read from a constant. Its lambda has no name, since no constructor has assigned it. */
+    public static void recovered(Object order, StateTypes types) {
+        Name constant = isNamed(order) ? null : ComparatorConstants.find(order, types);
+        if (constant != null) {
+            add(order, new Origin(constant, false));
+        }
+    }
+
+    private static void add(Object order, Origin origin) {
+        NAMES.computeIfAbsent(order, any -> new Names()).origins.addIfAbsent(origin);
     }
 
     public static boolean isNamed(Object order) {
         return NAMES.containsKey(order);
     }
 
-    /** Returns whether a comparator is put together from named ones, and orders as no field's comparator does. */
+    /**
+     * Returns whether a comparator is put together from named ones, and orders as no field's comparator does.
+     * A wrapper that was saved as data is always put together, so it counts only if it now wraps a whole comparator.
+     */
     static boolean isReassembled(Comparator<?> order) {
-        return !hasName(order, 0) && !hasName(Collections.reverseOrder(order), 1) && ConstructorValues.needsName(order);
+        return !hasName(order, 0)
+                && !hasName(Collections.reverseOrder(order), 1)
+                && ConstructorValues.needsName(order)
+                && (wasData(order)
+                        ? wrapsWhole(order)
+                        : !ComparatorConstants.isReversedByConstant(Collections.reverseOrder(order)));
+    }
+
+    /** Returns whether a wrapper contains the whole comparator of a field other than its own. */
+    private static boolean wrapsWhole(Object order) {
+        List<Object> parts = ConstructorValues.all(order);
+        List<String> own = parts.stream().map(each -> each.getClass().getName()).toList();
+        return parts.stream()
+                .flatMap(each -> Stream.ofNullable(NAMES.get(each)))
+                .flatMap(each -> each.origins.stream())
+                .anyMatch(each -> !own.contains(each.name().owner()));
     }
 
     private static boolean hasName(Object order, int parity) {
@@ -87,7 +117,7 @@ public final class WholeComparators {
     /** Returns the name of a comparator; null if it has none that recovery can resolve. */
     public static @Nullable Name name(Object order, StateWriter to) {
         Names names = NAMES.get(order);
-        if (names == null) {
+        if (names == null || (to.types() != null && !to.owners().isExclusive() && wasData(order))) {
             return null;
         }
         Origin origin = names.chosen;
@@ -104,6 +134,12 @@ public final class WholeComparators {
             }
         }
         return origin == null ? null : origin.name();
+    }
+
+    /** Returns whether earlier releases save a comparator as data around a named one. They cannot read its own name. */
+    private static boolean wasData(Object order) {
+        Object core = ComparatorConstants.isReversing(order) ? ((Comparator<?>) order).reversed() : order;
+        return !ConstructorValues.isNamed(core) && ConstructorValues.needsName(core);
     }
 
     /** Prefers a constant to one of several fields, since an edit of that field would reorder the other collections. */
