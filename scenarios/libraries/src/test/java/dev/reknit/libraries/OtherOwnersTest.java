@@ -35,6 +35,12 @@ class OtherOwnersTest {
                     other.run();
                     first.join();
                 }
+                static List<Order> unsearchable(Order order) {
+                    return Collections.unmodifiableList(new AbstractList<Order>() {
+                        public int size() { throw new AssertionError("the whole argument was searched"); }
+                        public Order get(int index) { return order; }
+                    });
+                }
                 static Shop shop(String name) {
                     Shop shop = new Shop(name);
                     if (changes) shop.fill();
@@ -64,6 +70,9 @@ class OtherOwnersTest {
                         till.pay(order, () -> Thread.currentThread().interrupt());
                         if (!Thread.interrupted()) throw new AssertionError();
                     });
+                    alone("getter", (shop, order) -> till.payFirstOf(shop));
+                    alone("atomic field", (shop, order) -> Clerk.setFirst(unsearchable(order)));
+                    alone("journaled field", (shop, order) -> till.setFirst(List.of(order)));
                     shops.forEach(each -> System.out.println(each.name + " " + each.paid()));
                     Runtime.getRuntime().halt(0);
                 }
@@ -76,12 +85,15 @@ class OtherOwnersTest {
                 @Journaled void fill() { for (int i = 0; i < 100; i++) orders.add(new Order()); }
                 @Journaled void payFirst() { first().pay(); }
                 @Journaled void pay(Order order, Runnable then) { order.pay(); then.run(); }
+                @Journaled void payFirstOf(Shop other) { other.first().pay(); }
+                @Journaled void setFirst(List<Order> all) { all.get(0).paid++; }
                 @Journaled void run(Runnable task) { task.run(); calls++; }
                 Order first() { return orders.get(0); }
                 long paid() { return first().paid; }
             }
             class Clerk {
                 @Atomic static void pay(Order order) { order.pay(); }
+                @Atomic static void setFirst(List<Order> all) { all.get(0).paid++; }
                 @Atomic static void payOther(Shop shop, Order order) { order.pay(); Main.meet(); }
                 @Atomic static void readOther(Shop shop, Order order) {
                     order.paid(); Main.meet(); shop.payFirst(); Main.meet();

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Projects of several jars that do not set {@code state}. */
 @Tag("integration")
@@ -60,6 +63,33 @@ class PackageRuleTest {
                             .run(MAIN))
                     .containsExactly("1 secret");
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("ways")
+    void addedAndReplacedFields_ofAnotherJar_areRecovered(Way way) throws Exception {
+        String first = USER.replace("private int", "private String fax = \"7\"; private int");
+        String second = USER.replace(
+                        "private int",
+                        "final List<String> tags = new ArrayList<>(); private String phone;"
+                                + " final transient Map<String, String> cache = new HashMap<>(); private int")
+                .replace("+ password", "+ password + tags + phone + cache");
+
+        assertThat(site(way, first).run(MAIN, "log in")).containsExactly("1 secret");
+        assertThat(site(way, second).run(MAIN)).containsExactly("1 null[]null{}");
+    }
+
+    static Stream<Way> ways() {
+        return Boolean.getBoolean("reknit.slow") ? Stream.of(Way.values()) : Stream.of(Way.AGENT);
+    }
+
+    /** A build has no package rule, and needs {@code state}. */
+    private Project site(Way way, String user) throws Exception {
+        return new Project(way, folder)
+                .byPackage()
+                .unverified()
+                .module(way == Way.BUILD, user)
+                .module(SITE);
     }
 
     @Test

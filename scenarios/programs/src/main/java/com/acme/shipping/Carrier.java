@@ -1,6 +1,8 @@
 package com.acme.shipping;
 
+import com.acme.customs.Declaration;
 import dev.reknit.Atomic;
+import dev.reknit.RefusedCallException;
 import dev.reknit.programs.Shipping;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.lang.ref.Reference;
@@ -70,6 +72,35 @@ public final class Carrier implements Shipping {
         }
         // If a depot is collected without a release, nothing tells a parcel in transit from one whose change is lost.
         Reference.reachabilityFence(from);
+    }
+
+    @Override
+    public void declareAll(Batch batch, String depot, String other, int value, boolean fails) {
+        Depot owner = depot(depot);
+        Depot caller = depot(other);
+        List<Declaration> all =
+                owner.contents().values().stream().map(Parcel::declaration).toList();
+        try {
+            switch (batch) {
+                case JOURNALED -> caller.declare(all, value, fails);
+                case ATOMIC -> declare(caller, all, value, fails);
+                case ATOMIC_EACH -> all.forEach(each -> declare(caller, List.of(each), value, fails));
+            }
+        } catch (RefusedCallException woven) {
+            declare(owner, all, value, fails); // A woven part needs the lock of its owner.
+        }
+        Reference.reachabilityFence(owner);
+    }
+
+    @Atomic(lockTimeout = 600)
+    @SuppressWarnings("UnusedVariable") // The call locks its argument.
+    private static void declare(Depot locked, List<Declaration> all, int value, boolean fails) {
+        for (Declaration each : all) {
+            each.declare(value);
+        }
+        if (fails) {
+            throw new Refused("as drawn");
+        }
     }
 
     private void remove(String depot) {

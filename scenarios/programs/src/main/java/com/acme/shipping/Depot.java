@@ -1,5 +1,6 @@
 package com.acme.shipping;
 
+import com.acme.customs.Declaration;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
@@ -82,6 +83,14 @@ class Depot {
             }
             default -> throw new IllegalArgumentException(call.name());
         }
+        if (fails) {
+            throw new Refused("as drawn");
+        }
+    }
+
+    @Journaled
+    void declare(List<Declaration> foreign, int value, boolean fails) {
+        foreign.forEach(each -> each.declare(value));
         if (fails) {
             throw new Refused("as drawn");
         }

@@ -64,6 +64,10 @@ final class Parcel extends Tier2 {
         declaration.declare(value);
     }
 
+    Declaration declaration() {
+        return declaration;
+    }
+
     void print(int value) {
         if (label1 == null) {
             label1 = new Label1();

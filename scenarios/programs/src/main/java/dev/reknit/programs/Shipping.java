@@ -43,6 +43,18 @@ public interface Shipping {
         CHECKPOINT
     }
 
+    /** The calls that change all declarations of a depot, without calling that depot. */
+    enum Batch {
+        /** A journaled call on another depot gets all of them. */
+        JOURNALED,
+        ATOMIC,
+        /** Each one has an atomic call of its own. */
+        ATOMIC_EACH
+    }
+
+    /** Gets the declarations of a depot from getters, and passes them to calls that change them. */
+    void declareAll(Batch batch, String depot, String other, int value, boolean fails);
+
     /** Keeps the depots in the default store instead of in memory. */
     void useStore();
 

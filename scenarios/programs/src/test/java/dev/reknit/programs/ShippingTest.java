@@ -28,6 +28,11 @@ class ShippingTest {
         run(SCALE, new Size(3, 70, 3, 6, 2, Level.STRICT));
     }
 
+    @Test
+    void partsFromGetters_changedByOtherCalls_inBatchesOfAThousand() throws InterruptedException {
+        run(SCALE, new Size(2, ShippingTrial.BATCH, 2, 3, 3, Level.OFF));
+    }
+
     /** Verification reads the whole state in each call, and its fallback comparisons differ from those in production. */
     @Test
     void withoutVerification() throws InterruptedException {

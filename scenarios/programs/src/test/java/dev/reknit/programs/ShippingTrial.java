@@ -1,6 +1,7 @@
 package dev.reknit.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.programs.Shipping.Call;
 import dev.reknit.runtime.Environment;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
  * run uses one of the {@link ShippingReleases}, and must find what a plain twin has that was never restarted.
  */
 final class ShippingTrial {
+    /** The filling from which each run ends with batches. */
+    static final int BATCH = 1000;
+
     private static final int RELEASES = ShippingReleases.COUNT;
     private static final int COMMUTING = Call.RETURN.ordinal() + 1;
     private static final List<Classes> WOVEN = ShippingReleases.load();
@@ -107,6 +111,9 @@ final class ShippingTrial {
                 playAlone(program);
                 playTogether(program);
                 playAlone(program);
+                if (size.filling >= BATCH) {
+                    playBatches(program);
+                }
             }
             assertNoFaults(events);
             isKilled = random.nextInt(3) > 0;
@@ -158,6 +165,19 @@ final class ShippingTrial {
         for (int i = 0; i < size.steps; i++) {
             play(program, draw(parcels, Call.values().length));
         }
+    }
+
+    /** No call on the changed depot follows the last batch, since that call could save a change that was missed. */
+    private void playBatches(Shipping program) {
+        int number = random.nextInt(size.depots);
+        String depot = depot(number);
+        String other = depot((number + 1) % size.depots);
+        int value = 1 + random.nextInt(100);
+        Shipping.Batch batch = Shipping.Batch.values()[random.nextInt(Shipping.Batch.values().length)];
+        assertThatThrownBy(() -> program.declareAll(batch, depot, other, value, true))
+                .hasMessage("as drawn");
+        program.declareAll(batch, depot, other, value, false);
+        twin.declareAll(batch, depot, other, value, false);
     }
 
     /** The threads use the same depots, but each has its own parcels. So the twin can make their calls in any order. */

@@ -128,6 +128,13 @@ final class Barriers extends Operands {
             useOpen(opcode, owner, name, descriptor);
             return;
         }
+        if (opcode == Opcodes.PUTFIELD
+                && escapes.touches().isEnabled()
+                && open.isStateOutsideNest(owner, name, descriptor)
+                && fetchObject(Type.getType(descriptor).getSize())) {
+            new TouchBarriers(mv, body.log()).writing();
+            written++;
+        }
         boolean reaches = opcode == Opcodes.GETFIELD
                 && declaring != null
                 && declaring.uncertain().contains(name)

@@ -39,6 +39,15 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
         return nest.holding(owner, name, descriptor) == null && isUsed(opcode, owner, name, descriptor);
     }
 
+    /** Returns whether a field of another nest is state, and is not logged. */
+    boolean isStateOutsideNest(String owner, String name, String descriptor) {
+        return !RawClassFile.isPlatform(owner)
+                && !owner.equals(type.name())
+                && nest.find(owner) == null
+                && nest.declaring(owner, name, descriptor) == null
+                && field(owner, name).filter(State::has).isPresent();
+    }
+
     private Optional<FieldModel> field(String owner, String name) {
         Optional<ClassModel> named = owner.equals(type.name()) ? Optional.of(type) : index.find(owner);
         return named.stream()

@@ -65,6 +65,11 @@ record TouchBarriers(MethodVisitor code, int log) {
         call("created", OBJECT, "V");
     }
 
+    /** Writes the barrier before a write to the object on top of the stack, and pops that object. */
+    void writing() {
+        call("writing", OBJECT, "V");
+    }
+
     void usingCursor() {
         call("usingCursor", "", "V");
     }

@@ -99,9 +99,10 @@ abstract class CopyingScope extends Scope {
         }
     }
 
+    /** The parts within a collection are left to the barriers, since the call may use few of them. */
     private void touchUnlocked(@Nullable Object argument) {
         if (PartOwners.isUsed()) {
-            log.touches().touchUnlocked(argument, true);
+            log.touches().touchUnlocked(argument, false);
         }
     }
 

@@ -15,11 +15,15 @@ public final class OpenFieldLog {
     /** Copies an object before one of its unlogged fields is written within a scope. */
     public static void writing(@Nullable Object object, UndoLog log) {
         reading(object, object, log);
+        log.touches().touchUnlocked(object, false);
     }
 
     /** Like {@link #writing(Object, UndoLog)}, for callers that do not have the log, such as constructors. */
     public static void writing(@Nullable Object object) {
-        reading(object, object);
+        UndoLog log = UndoLog.current();
+        if (log != null) {
+            writing(object, log);
+        }
     }
 
     /** Copies an untracked value that was read from an unlogged field within a scope. */

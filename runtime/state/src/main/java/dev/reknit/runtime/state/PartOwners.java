@@ -3,9 +3,11 @@ package dev.reknit.runtime.state;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +16,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartOwners {
     /** Null until a state has such a part. */
-    private static volatile @Nullable Map<Object, List<WeakReference<StateParts>>> all;
+    private static volatile @Nullable Map<Object, Owners> all;
+
+    /** The owners of a part. Adding one takes constant time, since all objects of a class may share a default value. */
+    record Owners(
+            WeakReference<StateParts> newest, @Nullable Set<StateParts> former) {
+        private Owners with(Owners added) {
+            StateParts last = newest.get();
+            if (last == null || newest == added.newest) {
+                return former == null ? added : new Owners(added.newest, former);
+            }
+            Set<StateParts> others = former != null
+                    ? former
+                    : Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>(2)));
+            others.add(last);
+            return new Owners(added.newest, others);
+        }
+
+        private List<@Nullable StateParts> list() {
+            List<@Nullable StateParts> list = new ArrayList<>(1);
+            list.add(newest.get());
+            if (former != null) {
+                list.addAll(former);
+            }
+            return list;
+        }
+    }
 
     private PartOwners() {}
 
@@ -22,25 +49,18 @@ final class PartOwners {
         return all != null;
     }
 
-    /** Adds an owner, given as a list of one element that all of its parts share. */
-    static void add(Object part, List<WeakReference<StateParts>> owner) {
-        Map<Object, List<WeakReference<StateParts>>> known = all;
-        (known == null ? create() : known)
-                .merge(
-                        part,
-                        owner,
-                        (former, added) -> Stream.concat(added.stream(), former.stream())
-                                .filter(each -> !each.refersTo(null))
-                                .distinct()
-                                .toList());
+    /** Adds an owner, given as a value that all of its parts share. */
+    static void add(Object part, Owners owner) {
+        Map<Object, Owners> known = all;
+        (known == null ? create() : known).merge(part, owner, Owners::with);
     }
 
-    private static synchronized Map<Object, List<WeakReference<StateParts>>> create() {
+    private static synchronized Map<Object, Owners> create() {
         if (all == null) {
             all = Caffeine.newBuilder()
                     .weakKeys()
                     .executor(Runnable::run)
-                    .<Object, List<WeakReference<StateParts>>>build()
+                    .<Object, Owners>build()
                     .asMap();
         }
         return all;
@@ -48,14 +68,13 @@ final class PartOwners {
 
     /** Returns the owners of a part, the newest first; none if this thread has locked one of them. */
     static List<StateParts> unlocked(Object part) {
-        Map<Object, List<WeakReference<StateParts>>> known = all;
-        List<WeakReference<StateParts>> owners = known == null ? null : known.get(part);
+        Map<Object, Owners> known = all;
+        Owners owners = known == null ? null : known.get(part);
         if (owners == null) {
             return List.of();
         }
         List<StateParts> found = new ArrayList<>(1);
-        for (WeakReference<StateParts> each : owners) {
-            StateParts owner = each.get();
+        for (StateParts owner : owners.list()) {
             Object root = owner == null ? null : owner.root();
             if (root != null) {
                 if (InstanceLock.of(root).isHeldByCurrentThread()) {

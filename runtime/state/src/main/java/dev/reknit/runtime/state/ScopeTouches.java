@@ -214,7 +214,8 @@ final class ScopeTouches {
      */
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
-        restored.removeIf(each -> !each.certain || each.isStale());
+        // Restoring an unchanged part without its lock would undo a call that begins at this moment.
+        restored.removeIf(each -> !each.certain || (each.unlocked != null && !each.reported) || each.isStale());
         if (log.touches().isInJournaledCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
             restored.removeIf(each -> oldest.getOrDefault(each.object, Integer.MAX_VALUE) >= each.position);

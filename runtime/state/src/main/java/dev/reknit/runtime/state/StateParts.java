@@ -32,7 +32,7 @@ public abstract class StateParts {
     private long searchCost;
     private boolean assumedOutside;
     private boolean joined;
-    private @Nullable List<WeakReference<StateParts>> asOwner;
+    private PartOwners.@Nullable Owners asOwner;
     private @Nullable Map<Object, UnlockedUse.Users> unlockedUsers;
 
     /** Whether an object belongs to a state. The constants are in increasing order of certainty that it belongs. */
@@ -94,7 +94,7 @@ public abstract class StateParts {
     @Internal
     public final void own(Object part) {
         if (asOwner == null) {
-            asOwner = List.of(new WeakReference<>(this));
+            asOwner = new PartOwners.Owners(new WeakReference<>(this), null);
         }
         PartOwners.add(part, asOwner);
     }
@@ -117,6 +117,15 @@ public abstract class StateParts {
     @Internal
     public static boolean isUsedByAnother(Object part, UndoLog log) {
         return log.scope(log.depth() - 1).touches().isStale(part);
+    }
+
+    /** Returns whether a running call on another object uses a part, and will report its changes. */
+    @Internal
+    public final boolean isUsedWithoutLock(Object part) {
+        Map<Object, UnlockedUse.Users> users = unlockedUsers();
+        synchronized (users) {
+            return users.containsKey(part);
+        }
     }
 
     /** Returns the parts that running calls use without the lock. Needs no lock. */

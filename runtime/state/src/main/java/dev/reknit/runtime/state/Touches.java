@@ -177,14 +177,17 @@ final class Touches {
         LogScope scope = log.scope(log.depth() - 1);
         if (root != null && !scope.hasCopied(object) && !scope.touches().contains(object)) {
             UnlockedUse use = new UnlockedUse(found.get(0), InstanceLock.of(root));
-            log.afterwards(use::end);
+            log.afterwards(() -> log.afterwards(use::end)); // After the tasks that report the changes.
             try {
-                new PartWalk(
-                                found,
-                                Depth.UNTRACKED,
-                                Set.of(),
-                                (part, layout, certain) -> scope.touches().addUnlocked(part, layout.forWalk(part), use))
-                        .from(object, true);
+                PartWalk walk = new PartWalk(
+                        found,
+                        Depth.UNTRACKED,
+                        Set.of(),
+                        (part, layout, certain) -> scope.touches().addUnlocked(part, layout.forWalk(part), use));
+                walk.from(object, true);
+                if (walk.work() >= EXPENSIVE) {
+                    use.owner().reportExpensive(place(), walk.work());
+                }
             } catch (StateCaptureException changing) {
                 // Another thread is changing the part. A call that only reads it must not fail for that.
                 log.afterwards(() -> use.owner().watch(object));

@@ -27,6 +27,9 @@ public interface CheckpointView {
     /** Continues the comparison of the parts that are no longer watched. Returns whether more steps remain. */
     boolean compareDroppedStep();
 
+    /** Leaves the parts that are no longer watched to checkpoints, so that calls stop pinning the object. Needs no lock. */
+    void forgetDropped();
+
     /**
      * Runs all detection mechanisms to find the changes since the last checkpoint file, and returns whether there are
      * any.

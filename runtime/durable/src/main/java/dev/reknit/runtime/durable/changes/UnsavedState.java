@@ -317,6 +317,11 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         return watchList.compareDroppedStep(pending);
     }
 
+    @Override
+    public void forgetDropped() {
+        watchList.forgetDropped();
+    }
+
     private boolean compareHandedOut(boolean byCall, Consumer<Object> changed) {
         adoptWrittenFile();
         return watchList.compareHandedOut(byCall, changed, pending::foundUnchanged);

@@ -108,7 +108,7 @@ public final class WatchList {
     private volatile boolean readDuringCall;
 
     /** Whether a caller may hold a part that is not watched. */
-    private boolean hasDropped;
+    private volatile boolean hasDropped;
 
     /** The position in the table below which the running background comparison continues; 0 if none is running. */
     private int uncompared;
@@ -471,9 +471,13 @@ public final class WatchList {
         }
     }
 
+    void forgetDropped() {
+        hasDropped = false;
+    }
+
     /** As {@link CheckpointView#compareDroppedStep}. */
     boolean compareDroppedStep(PendingChanges pending) {
-        if (hasDropped) {
+        if (hasDropped || uncompared > 0) {
             int end = uncompared == 0 ? Integer.MAX_VALUE : uncompared;
             Consumer<Object> late = lateChangeReporter();
             // A part that calls have changed may have an outdated fingerprint. It is left to the checkpoint if a false
@@ -549,7 +553,8 @@ public final class WatchList {
         Set<Object> watched = identitySet();
         int[] known = {0};
         return part -> {
-            if (searches == MAX_SEARCHES) {
+            CommitView state = CommitView.of(table.keeper());
+            if (searches == MAX_SEARCHES || (state != null && state.parts().isUsedWithoutLock(part))) {
                 return;
             }
             if (watched.isEmpty()) {

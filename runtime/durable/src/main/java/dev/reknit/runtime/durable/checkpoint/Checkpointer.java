@@ -256,6 +256,9 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
             return;
         }
         boolean wasWatched = endsComparisons && pin.cancelComparisons();
+        if (wasWatched) {
+            journal.forCheckpoint().forgetDropped(); // Otherwise each later call would cause such a comparison.
+        }
         if (tryLogNow()) {
             return;
         }

@@ -73,11 +73,9 @@ final class OtherOwners {
                 new OtherOwners(log, each -> each.log().awaitCall(each.log().last(), method));
         for (Object part : WrittenObjects.since(log, from)) {
             for (Object root : own.table().isKnown(part) ? List.of() : ownersOf(part)) {
-                // An unsettled object was changed by a call of its own, whose annotation decides when the change is
-                // saved.
                 if (InstanceLock.listenerOf(root) instanceof CommitTarget target
                         && target.calls().object().saves()
-                        && target.calls().object().isSettled()
+                        && !isLeftToOwnCall(target.calls().object(), part)
                         && !target.calls().object().lock().isHeldByCurrentThread()) {
                     if (isOnlyCopy(target.calls().object())) {
                         owners.defer(target, part);
@@ -87,6 +85,18 @@ final class OtherOwners {
                 }
             }
         }
+    }
+
+    /**
+     * Returns whether a call on the owner has made the change, so that its annotation decides when the change is saved. A
+     * getter unsettles its object too, if it returns an unwoven part.
+     */
+    private static boolean isLeftToOwnCall(ObjectContext owner, Object part) {
+        return !owner.isSettled()
+                && (part instanceof Marked
+                        || !isOnlyCopy(owner)
+                        || !owner.hasUncompensatedChanges()
+                        || owner.type().methods().isEmpty());
     }
 
     private void defer(CommitTarget target, Object part) {
