@@ -171,7 +171,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             return builder;
         }
         TrackedNest nest = weaver.nest(model, classFile, index);
-        ClassPlan plan = weaver.possible(planned, nest);
+        ClassPlan plan = weaver.possible(planned, nest, index);
         failOnErrors(plan.problems());
         failOnErrors(weaver.outdated(plan, classFile, nest, index));
         String error = tracking == null ? null : tracking.error(model);

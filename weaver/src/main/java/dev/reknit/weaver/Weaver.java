@@ -163,7 +163,7 @@ public final class Weaver {
             return new Weaving(null, true, report(withHelpers(plan, classFile, index), classFile, null, index));
         }
         TrackedNest nest = nest(type, classFile, index);
-        ClassPlan possible = withHelpers(possible(plan, nest), classFile, index);
+        ClassPlan possible = withHelpers(possible(plan, nest, index), classFile, index);
         byte[] woven = rewrite(classFile, type, possible, nest, index);
         if (isHelper(type, nest)) {
             woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
@@ -227,9 +227,9 @@ public final class Weaver {
     }
 
     /** Returns the feasible part of a plan: durability is removed, with an error, if the objects cannot be saved. */
-    ClassPlan possible(ClassPlan plan, @Nullable TrackedNest nest) {
+    ClassPlan possible(ClassPlan plan, @Nullable TrackedNest nest, ClassIndex index) {
         if (plan.durable() == null || (nest != null && nest.saves(plan.type().name()))) {
-            return Durability.refusingConstruction(plan);
+            return Durability.refusingConstruction(plan, index);
         }
         String why = ownership == null
                 ? "tracking is switched off, and saving depends on it; switch it on"
@@ -239,7 +239,8 @@ public final class Weaver {
                 Problem.ofClass(
                         plan.type().binaryName(),
                         "Checkpointed",
-                        "objects of the class cannot be saved, because " + why));
+                        "objects of the class cannot be saved, because " + why),
+                index);
     }
 
     /**
@@ -292,7 +293,7 @@ public final class Weaver {
                     null, true, Reports.of(plan(type, classFile, index), configured, ownership, null, index));
         }
         letPass(type.name());
-        ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse);
+        ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse, index);
         byte[] woven = plan.isEmpty() ? null : LoadedRewriter.rewrite(classFile, plan, index);
         return new Weaving(woven, false, Reports.of(plan, configured, ownership, null, index));
     }

@@ -64,7 +64,12 @@ class LibraryStateTest {
 
         assertThat(errors).hasSize(7);
         assertThat(errors).anySatisfy(each -> assertThat(each).contains("org.shelves.Observed", "transient fields"));
-        assertThat(problems).noneMatch(each -> each.contains("com.acme.model.Address"));
+        assertThat(problems)
+                .filteredOn(each -> each.contains("com.acme.model.Address"))
+                .singleElement()
+                .asString()
+                .startsWith("WARNING")
+                .contains("set state = true");
         assertThat(errors).anySatisfy(each -> assertThat(each).contains("Cached.prices", "is a cache", "@Ephemeral"));
         assertThat(errors)
                 .anySatisfy(each -> assertThat(each).contains("Threads.workers", "java.lang.Thread", "@Ephemeral"));

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.loaded;
 
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.select.Durability;
 import dev.reknit.weaver.select.MethodPlan;
@@ -22,12 +23,13 @@ public final class LoadedRefusals {
      * @param inUse whether the application may already be using the class; if not, methods whose changes could not be
      *     saved are rewritten to throw
      */
-    public static ClassPlan possible(ClassPlan whole, boolean inUse) {
+    public static ClassPlan possible(ClassPlan whole, boolean inUse, ClassIndex index) {
         ClassPlan plan = whole.durable() == null
                 ? whole
                 : Durability.refused(
                         whole,
-                        refusal(whole, "", "Checkpointed", "its objects would need members that it does not have"));
+                        refusal(whole, "", "Checkpointed", "its objects would need members that it does not have"),
+                        index);
         List<MethodPlan> methods = new ArrayList<>();
         List<ClassPlan.RefusedMethod> refused = new ArrayList<>(plan.refused());
         List<Problem> problems = new ArrayList<>(plan.problems());

@@ -4,6 +4,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class Durability {
      *
      * @param why the error that explains why
      */
-    public static ClassPlan refused(ClassPlan plan, Problem why) {
+    public static ClassPlan refused(ClassPlan plan, Problem why, ClassIndex index) {
         List<Problem> problems = new ArrayList<>(plan.problems());
         problems.add(why);
         List<MethodPlan> methods = new ArrayList<>();
@@ -54,11 +55,16 @@ public final class Durability {
             }
         }
         return refusingConstruction(
-                new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), null, refused, null, null));
+                new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), null, refused, null, null),
+                index);
     }
 
-    /** Makes the constructors throw if a class was refused as durable, since its objects would lack their stored state. */
-    public static ClassPlan refusingConstruction(ClassPlan plan) {
+    /**
+     * Makes the constructors throw if a class was refused as durable, since its objects would lack their stored state.
+     * A subclass that is generated at run time may be a proxy whose own state is never used. It is constructed, as
+     * after a build, and the gate of its superclass rejects its changes.
+     */
+    public static ClassPlan refusingConstruction(ClassPlan plan, ClassIndex index) {
         ClassModel type = plan.type();
         List<String> errors = new ArrayList<>();
         for (Problem each : plan.problems()) {
@@ -72,7 +78,7 @@ public final class Durability {
             }
         }
         boolean isNeverStored = type.local() || (type.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) != 0;
-        if (plan.durable() != null || errors.isEmpty() || isNeverStored) {
+        if (plan.durable() != null || errors.isEmpty() || isNeverStored || isGeneratedSubclass(type, index)) {
             return plan;
         }
         List<ClassPlan.RefusedMethod> refused = new ArrayList<>(plan.refused());
@@ -94,6 +100,13 @@ public final class Durability {
                 refused,
                 plan.replicas(),
                 plan.journal());
+    }
+
+    private static boolean isGeneratedSubclass(ClassModel type, ClassIndex index) {
+        return index.tryRead(type.name()) == null
+                && index.annotation(type, PolicyAnnotation.CHECKPOINTED.descriptor())
+                        .filter(found -> !found.owner().name().equals(type.name()))
+                        .isPresent();
     }
 
     /**
