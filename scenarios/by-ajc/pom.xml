@@ -120,7 +120,7 @@
                             <argLine>-javaagent:${reknit.agent.jar} ${test.jvm.options} -Xshare:auto</argLine>
                             <reportNameSuffix>reknit-agent-too</reportNameSuffix>
                             <includes>
-                                <include>**/HeirsTest.java</include>
+                                <include>**/SubclassesTest.java</include>
                                 <include>**/HedgedTest.java</include>
                                 <include>**/InheritanceTest.java</include>
                                 <include>**/KindsTest.java</include>

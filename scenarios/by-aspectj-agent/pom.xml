@@ -137,7 +137,7 @@
                             <argLine>-javaagent:${reknit.agent.jar} -javaagent:${org.aspectj:aspectjweaver:jar} ${test.jvm.options} -Xshare:auto</argLine>
                             <reportNameSuffix>reknit-agent-first</reportNameSuffix>
                             <includes>
-                                <include>**/HeirsTest.java</include>
+                                <include>**/SubclassesTest.java</include>
                                 <include>**/HedgedTest.java</include>
                                 <include>**/InheritanceTest.java</include>
                                 <include>**/KindsTest.java</include>
@@ -156,7 +156,7 @@
                             <argLine>-javaagent:${org.aspectj:aspectjweaver:jar} -javaagent:${reknit.agent.jar} ${test.jvm.options} -Xshare:auto</argLine>
                             <reportNameSuffix>reknit-agent-last</reportNameSuffix>
                             <includes>
-                                <include>**/HeirsTest.java</include>
+                                <include>**/SubclassesTest.java</include>
                                 <include>**/HedgedTest.java</include>
                                 <include>**/InheritanceTest.java</include>
                                 <include>**/KindsTest.java</include>
@@ -175,7 +175,7 @@
                             <classesDirectory>${project.basedir}/../by-maven-plugin/target/classes</classesDirectory>
                             <reportNameSuffix>woven-by-reknit-before</reportNameSuffix>
                             <includes>
-                                <include>**/HeirsTest.java</include>
+                                <include>**/SubclassesTest.java</include>
                                 <include>**/HedgedTest.java</include>
                                 <include>**/InheritanceTest.java</include>
                                 <include>**/KindsTest.java</include>

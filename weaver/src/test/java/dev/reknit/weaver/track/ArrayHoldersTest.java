@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Arrays bear no mark: who holds one is told when code takes it out that may write to it, or have others do so. */
+/** Arrays have no dirty flag, so their holder is notified when code obtains one and may write to it. */
 class ArrayHoldersTest {
     /** Does one thing with its arrays. */
     @SuppressWarnings("unused")
@@ -86,7 +86,7 @@ class ArrayHoldersTest {
         Object holder = type.getConstructor().newInstance();
         written.watch(holder);
         type.getMethod("run", String.class).invoke(holder, what);
-        assertThat(written.told()).isEmpty();
+        assertThat(written.reported()).isEmpty();
         return written.met().contains(holder);
     }
 
@@ -102,13 +102,13 @@ class ArrayHoldersTest {
                 "passes on",
                 "by a lambda"
             })
-    void arrayThatMayBeWritten_itsHolderIsTold(String what) throws Exception {
+    void arrayThatMayBeWritten_itsHolderIsNotified(String what) throws Exception {
         assertThat(isMet(what)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"reads", "reads the length"})
-    void arrayThatIsRead_isNotTold(String what) throws Exception {
+    void arrayThatIsRead_isNotReported(String what) throws Exception {
         assertThat(isMet(what)).isFalse();
     }
 }

@@ -200,7 +200,7 @@ final class FieldCases {
         }
     }
 
-    public static final class Clones implements Scenario, LooksTest.Copyable, Cloneable {
+    public static final class Clones implements Scenario, DirtyFlagsTest.Copyable, Cloneable {
         private int[] numbers = {1, 2};
         private int count = 1;
         private Clones copy;

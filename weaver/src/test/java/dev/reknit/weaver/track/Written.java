@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Keeps all objects of a state, and finds out by looking at their fields which of them were written, beside what it is told. */
+/** Watches all objects of a state. Finds the written ones by comparing their fields, and collects the reported ones. */
 final class Written extends Keeper {
-    private final Set<Object> told = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> reported = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Object> met = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Marked, List<Object>> before = new IdentityHashMap<>();
 
     /** Watches all that can be reached from an object by now. */
     void watch(Object root) throws IllegalAccessException {
-        told.clear();
+        reported.clear();
         met.clear();
         before.clear();
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -41,7 +41,7 @@ final class Written extends Keeper {
 
     @Override
     protected void told(Marked object) {
-        told.add(object);
+        reported.add(object);
     }
 
     @Override
@@ -55,8 +55,8 @@ final class Written extends Keeper {
         return met;
     }
 
-    Set<Object> told() {
-        return told;
+    Set<Object> reported() {
+        return reported;
     }
 
     /** The objects of which a field has another value than when they were watched. */

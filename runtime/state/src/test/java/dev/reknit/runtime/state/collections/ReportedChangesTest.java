@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is told of collections outside of scopes; that no change is missed, random programs find in the tests of each. */
-class ToldTest {
+/** What collections report outside of scopes. The random programs of each collection check that no change is missed. */
+class ReportedChangesTest {
     private enum Letter {
         A,
         B,
@@ -94,7 +94,7 @@ class ToldTest {
 
     @ParameterizedTest
     @MethodSource("cloneable")
-    void clone_doesNotBearTheMark(Marked original) throws Exception {
+    void clone_hasNoDirtyFlag(Marked original) throws Exception {
         original.reknit$mark(7);
 
         Object clone = original.getClass().getMethod("clone").invoke(original);

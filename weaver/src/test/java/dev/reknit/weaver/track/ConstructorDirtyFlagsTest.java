@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A constructor looks at the mark of its object as soon as somebody else may have that. */
+/** A constructor checks the dirty flag of its object as soon as other code may have the object. */
 @SuppressWarnings("unused")
-class ConstructorLooksTest {
+class ConstructorDirtyFlagsTest {
     static final class AsArgument {
         int size;
 
@@ -125,7 +125,7 @@ class ConstructorLooksTest {
     private final Written written = new Written();
 
     private Object construct(Class<?> type) throws Exception {
-        Constructor<?> constructor = new TrackedLoader(ConstructorLooksTest.class)
+        Constructor<?> constructor = new TrackedLoader(ConstructorDirtyFlagsTest.class)
                 .loadClass(type.getName())
                 .getDeclaredConstructor(Consumer.class);
         constructor.setAccessible(true);
@@ -145,16 +145,16 @@ class ConstructorLooksTest {
                 ByTheSuperclass.class,
                 ByAnotherConstructor.class
             })
-    void writeAfterTheObjectWasGivenAway_isTold(Class<?> type) throws Exception {
+    void writeAfterTheObjectWasGivenAway_isReported(Class<?> type) throws Exception {
         Object made = construct(type);
 
-        assertThat(written.told()).containsExactly(made);
+        assertThat(written.reported()).containsExactly(made);
     }
 
     @Test
-    void objectThatNobodyElseHas_isNotLookedAt() throws Exception {
+    void objectThatNobodyElseHas_isNotChecked() throws Exception {
         byte[][] file = new byte[1][];
-        Class<?> unused = new TrackedLoader(bytes -> file[0] = bytes, ConstructorLooksTest.class)
+        Class<?> unused = new TrackedLoader(bytes -> file[0] = bytes, ConstructorDirtyFlagsTest.class)
                 .loadClass(Hidden.class.getName());
 
         assertThat(calledByConstructor(file[0])).contains(Names.BORN).doesNotContain(Names.WROTE);

@@ -12,7 +12,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 @ReknitTest
-class HeirsTest {
+class SubclassesTest {
     private final Script script = Script.failingAlways();
 
     private void isTried(int times, ThrowingCallable call) {
@@ -31,7 +31,7 @@ class HeirsTest {
     }
 
     @Test
-    void privateMethodOfTheHeir_isNotCovered() {
+    void privateMethodOfTheSubclass_isNotCovered() {
         isTried(1, () -> Heirs.Near.callOwn(new Heirs.Near(script::attempt)));
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Has each scenario write to objects that a keeper watches. */
-class LooksTest {
+class DirtyFlagsTest {
     private final Written written = new Written();
 
     static List<Class<?>> scenarios() {
@@ -25,24 +25,24 @@ class LooksTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void fieldsWrittenOutsideOfScopes_areTold(Class<?> type) throws Exception {
+    void fieldsWrittenOutsideOfScopes_areReported(Class<?> type) throws Exception {
         Scenario scenario = tracked(type);
         for (int i = 0; i < 3; i++) {
             written.watch(scenario);
             scenario.change();
-            assertThat(written.told()).containsAll(written.changed());
+            assertThat(written.reported()).containsAll(written.changed());
         }
     }
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void fieldsWrittenInAScope_areNotTold_sinceTheLogHasThem(Class<?> type) throws Exception {
+    void fieldsWrittenInAScope_areNotReported_sinceTheLogHasThem(Class<?> type) throws Exception {
         Scenario scenario = tracked(type);
         for (int i = 0; i < 3; i++) {
             written.watch(scenario);
             Scopes.committed(scenario, () -> {
                 scenario.change();
-                assertThat(written.told()).isEmpty();
+                assertThat(written.reported()).isEmpty();
             });
         }
     }
@@ -54,11 +54,11 @@ class LooksTest {
         scenario.change();
         written.watch(scenario);
         scenario.state();
-        assertThat(written.told()).isEmpty();
+        assertThat(written.reported()).isEmpty();
     }
 
     @Test
-    void clone_doesNotBearTheMark() throws Exception {
+    void clone_hasNoDirtyFlag() throws Exception {
         Scenario original = tracked(FieldCases.Clones.class);
         written.watch(original);
         Marked clone = (Marked) ((Copyable) original).copy();
