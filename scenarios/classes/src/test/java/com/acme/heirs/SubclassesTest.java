@@ -72,7 +72,7 @@ class SubclassesTest {
     }
 
     @Test
-    void heirBearsItsOwn_thatReplaces() {
+    void subclassHasItsOwnPolicy_thatApplies() {
         isTried(3, new Heirs.Replacing(script::attempt)::work);
     }
 
@@ -82,7 +82,7 @@ class SubclassesTest {
     }
 
     @Test
-    void heirOfTheOneThatReplaces_goesByThat() {
+    void subclassOfThatSubclass_inheritsItsPolicy() {
         isTried(3, new Heirs.OfReplacing(script::attempt)::work);
     }
 

@@ -142,7 +142,7 @@ public abstract class LogContract extends StoreContract {
             int type = thread;
             positions.add(CompletableFuture.supplyAsync(() -> appendAs(type), pool));
         }
-        List<List<Long>> told = positions.stream().map(CompletableFuture::join).toList();
+        List<List<Long>> returned = positions.stream().map(CompletableFuture::join).toList();
         pool.shutdown();
         List<Appended.Entry> read = Appended.read(reopened(), store().first());
         assertEquals((long) threads * MANY, read.size());
@@ -152,7 +152,7 @@ public abstract class LogContract extends StoreContract {
                     .filter(each -> each.type() == type)
                     .map(Appended.Entry::position)
                     .toList();
-            assertEquals(told.get(thread - 1), found);
+            assertEquals(returned.get(thread - 1), found);
         }
     }
 

@@ -271,12 +271,12 @@ final class AttemptsWrapper {
 
     /** Reports a success directly, for methods that have no admission to count the call. */
     private void reportSuccess(List<Object> locals) {
-        Label told = new Label();
+        Label reported = new Label();
         code.visitVarInsn(Opcodes.ALOAD, way);
-        code.visitJumpInsn(Opcodes.IFNULL, told);
+        code.visitJumpInsn(Opcodes.IFNULL, reported);
         code.visitVarInsn(Opcodes.ALOAD, way);
         emit.callRuntime(Names.WAY, "succeeded", "()V");
-        code.visitLabel(told);
+        code.visitLabel(reported);
         emit.frame(locals);
     }
 

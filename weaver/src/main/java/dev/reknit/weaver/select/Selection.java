@@ -403,8 +403,8 @@ public final class Selection {
         Checks.check(subject, found);
         checkReplay(subject, found);
         for (Problem each : found.all()) {
-            Problem told = origins.isElsewhere(applied) ? each.asWarning() : each;
-            problems.add(applied.rule() == null ? told : told.by(applied.rule()));
+            Problem reported = origins.isElsewhere(applied) ? each.asWarning() : each;
+            problems.add(applied.rule() == null ? reported : reported.by(applied.rule()));
         }
         return !found.hasErrors();
     }

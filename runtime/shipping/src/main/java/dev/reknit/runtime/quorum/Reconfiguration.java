@@ -49,7 +49,7 @@ final class Reconfiguration {
                     return current().thenApply(now -> checkSame(now, places));
                 }
             }
-            return fromAll(places, Request.of(Step.DESCRIBE, first)).thenApply(told -> first);
+            return fromAll(places, Request.of(Step.DESCRIBE, first)).thenApply(any -> first);
         });
     }
 
@@ -135,7 +135,7 @@ final class Reconfiguration {
                 .thenCompose(all -> decide(joint.settled()))
                 // Notify the removed members too: they redirect processes that still use their addresses.
                 .thenCompose(next -> rounds.askAll(joint.places(), Request.of(Step.DESCRIBE, next))
-                        .thenCompose(told -> finish(next)));
+                        .thenCompose(any -> finish(next)));
     }
 
     private CompletableFuture<?> rewrite(Set<String> names) {

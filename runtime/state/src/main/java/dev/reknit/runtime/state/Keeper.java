@@ -435,7 +435,7 @@ public abstract class Keeper {
             mark = object.reknit$mark();
             if (mark < 0) {
                 keeper = of(object);
-                if (keeper != null && UndoLog.isTakingBack(keeper)) {
+                if (keeper != null && UndoLog.isRollingBack(keeper)) {
                     return;
                 }
                 object.reknit$mark(mark & ~WATCHED);
@@ -487,7 +487,7 @@ public abstract class Keeper {
      */
     public static void written(Marked collection, @Nullable Object key) {
         Keeper keeper = isShared(collection) ? null : of(collection);
-        if (keeper == null || (!UndoLog.isTakingBack(keeper) && !keeper.told(collection, key))) {
+        if (keeper == null || (!UndoLog.isRollingBack(keeper) && !keeper.told(collection, key))) {
             written(collection);
         }
     }

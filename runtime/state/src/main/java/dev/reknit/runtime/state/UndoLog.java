@@ -610,7 +610,7 @@ public final class UndoLog extends EntryStack {
     /**
      * Returns whether this thread is rolling back a call on a keeper's object. Its writes do not count as changes then.
      */
-    static boolean isTakingBack(Keeper keeper) {
+    static boolean isRollingBack(Keeper keeper) {
         UndoLog log = LOGS.get();
         return log.busy && log.isIn(keeper);
     }

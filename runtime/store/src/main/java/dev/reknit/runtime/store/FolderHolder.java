@@ -74,9 +74,9 @@ record FolderHolder(String process, @Nullable String file) {
                 .isPresent();
     }
 
-    private static boolean isNear(Instant started, String told) {
+    private static boolean isNear(Instant started, String recorded) {
         try {
-            Duration apart = Duration.between(Instant.parse(told), started.truncatedTo(ChronoUnit.SECONDS));
+            Duration apart = Duration.between(Instant.parse(recorded), started.truncatedTo(ChronoUnit.SECONDS));
             return apart.abs().compareTo(SAME_START) <= 0;
         } catch (DateTimeParseException notOurs) {
             return false;

@@ -99,7 +99,7 @@ final class LoggedLifetimes implements RecordReader {
             totals.subList(kept.size(), totals.size()).forEach(each -> written.remove(each.subject()));
             try {
                 kept.stream().filter(each -> isDue(each, moreNanos)).forEach(this::append);
-            } catch (StoreException told) {
+            } catch (StoreException reported) {
                 keeps = false;
             }
         }

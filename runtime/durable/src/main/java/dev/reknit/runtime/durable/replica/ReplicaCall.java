@@ -140,7 +140,7 @@ final class ReplicaCall {
         if (changed) {
             durable.unsaved().drift().markDiverged();
         }
-        if ((changed || replicas.votes()) && !method.told().getAndSet(true)) {
+        if ((changed || replicas.votes()) && !method.reported().getAndSet(true)) {
             replicas.environment()
                     .publish(new ReplicaEvent.Behind(
                             method.guarded().site(),

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * @param restoring matches the failures that roll a call back
  * @param isOfObject whether the method is {@code equals}, {@code hashCode} or {@code toString}, which only the primary
  *     executes
- * @param told whether it has been reported that standbys cannot repeat the method's calls
+ * @param reported whether it has been reported that standbys cannot repeat the method's calls
  */
 public record ReplicaMethod(
         GuardedMethod guarded,
@@ -28,7 +28,7 @@ public record ReplicaMethod(
         CheckpointGate attempts,
         FailureMatcher restoring,
         boolean isOfObject,
-        AtomicBoolean told) {
+        AtomicBoolean reported) {
     private static final Set<String> OF_OBJECT =
             Set.of("equals(Ljava/lang/Object;)Z", "hashCode()I", "toString()Ljava/lang/String;");
 
