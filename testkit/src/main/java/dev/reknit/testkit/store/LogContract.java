@@ -142,7 +142,8 @@ public abstract class LogContract extends StoreContract {
             int type = thread;
             positions.add(CompletableFuture.supplyAsync(() -> appendAs(type), pool));
         }
-        List<List<Long>> returned = positions.stream().map(CompletableFuture::join).toList();
+        List<List<Long>> returned =
+                positions.stream().map(CompletableFuture::join).toList();
         pool.shutdown();
         List<Appended.Entry> read = Appended.read(reopened(), store().first());
         assertEquals((long) threads * MANY, read.size());
