@@ -1,5 +1,6 @@
 package dev.reknit.weaver.project;
 
+import dev.reknit.runtime.durable.Delivered;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassFileException;
@@ -20,6 +21,9 @@ import java.util.stream.Collectors;
 final class OtherModules {
     private static final int MAX_NAMES = 3;
 
+    /** The runtime only reads the annotations of this class of its own, so it is never woven. */
+    private static final String DECLARATIONS = Delivered.class.getName().replace('.', '/') + ".class";
+
     private OtherModules() {}
 
     /**
@@ -32,7 +36,7 @@ final class OtherModules {
         for (Path each : modules) {
             List<String> classes = new ArrayList<>();
             ClassPath.classFiles(each, (name, classFile) -> {
-                if (isUnwoven(classFile, index)) {
+                if (!name.equals(DECLARATIONS) && isUnwoven(classFile, index)) {
                     classes.add(
                             name.substring(0, name.length() - ".class".length()).replace('/', '.'));
                 }

@@ -3,6 +3,7 @@ package dev.reknit.weaver.project;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Retry;
+import dev.reknit.runtime.durable.Delivered;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
@@ -57,6 +58,12 @@ class OtherModulesTest {
         write(
                 Guarded.class,
                 Weaver.standard().weave(INDEX.read(file(Guarded.class)), INDEX).classFile());
+        assertThat(OtherModules.unwoven(List.of(module), INDEX)).isEmpty();
+    }
+
+    @Test
+    void declarationsOfTheRuntime_areNotWarnedOf() throws IOException {
+        write(Delivered.class, INDEX.read(file(Delivered.class)));
         assertThat(OtherModules.unwoven(List.of(module), INDEX)).isEmpty();
     }
 
