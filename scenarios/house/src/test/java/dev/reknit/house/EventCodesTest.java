@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -180,16 +181,31 @@ class EventCodesTest {
     private static List<Row> rows() throws IOException {
         List<Row> rows = new ArrayList<>();
         String topic = "";
+        String introduction = "";
         for (String line : Files.readAllLines(House.root().resolve("docs/events.md"))) {
             if (line.startsWith("### reknit.")) {
                 topic = line.substring("### reknit.".length());
+                introduction = "";
+            } else if (!line.startsWith("|")) {
+                introduction += line;
             } else if (!topic.isEmpty() && line.startsWith("| `")) {
                 String[] cells = line.replace("`", "").split(" *\\| *", -1);
-                rows.add(new Row(cells[1], topic, cells[2], cells[3], cells[4], cells[6]));
+                String own = cells[4].isEmpty() ? stated(introduction, "default fields are") : cells[4];
+                String fields = Stream.of(stated(introduction, "fields follow"), own)
+                        .filter(each -> !each.isEmpty())
+                        .collect(Collectors.joining(", "));
+                String type = cells[6].isEmpty() ? stated(introduction, "default record is") : cells[6];
+                rows.add(new Row(cells[1], topic, cells[2], cells[3], fields, type));
                 assertThat(cells[5]).as("what to do about %s", cells[1]).endsWith(".");
             }
         }
         return rows;
+    }
+
+    /** Returns what the introduction of a table states for its rows after these words, or an empty string. */
+    private static String stated(String introduction, String words) {
+        Matcher found = Pattern.compile(words + " `([^`]+)`").matcher(introduction);
+        return found.find() ? found.group(1) : "";
     }
 
     private static EventCode code(String name) {
