@@ -15,6 +15,7 @@
     <properties>
         <unit.phase>none</unit.phase>
         <integration.groups>!smoke</integration.groups>
+        <reknit.failOnWarning>true</reknit.failOnWarning>
         <unpublished>true</unpublished>
     </properties>
 

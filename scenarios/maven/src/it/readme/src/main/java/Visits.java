@@ -1,7 +1,7 @@
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 
-@Checkpointed(recoverFinals = true) // the next process recovers the object
+@Checkpointed // the next process recovers the object
 public class Visits {
     private int count;
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The files, by name. Each process constructs an instance, and all instances share one replicated state. */
 @Replicated
-@Checkpointed(name = "files", every = 500)
+@Checkpointed(name = "files", every = 500, recoverFinals = true)
 class SharedFiles {
     private final Map<String, byte[]> files = new HashMap<>();
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The files, by name. A call's changes are durable when it returns; a checkpoint every 500 changes keeps recovery
  * short. Safe for use by several threads, one call at a time.
  */
-@Checkpointed(name = "file-store", every = 500, keep = 2)
+@Checkpointed(name = "file-store", every = 500, keep = 2, recoverFinals = true)
 class FileStore {
     private final TreeMap<String, StoredFile> files = new TreeMap<>();
 

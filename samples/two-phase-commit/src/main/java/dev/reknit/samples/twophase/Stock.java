@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The durable object: the orders for which goods are set aside. */
-@Checkpointed
+@Checkpointed(recoverFinals = true)
 final class Stock {
     private final List<Integer> reserved = new ArrayList<>();
 
