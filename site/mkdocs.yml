@@ -23,7 +23,7 @@ extra_css: [manual.css]
 extra:
   generator: false
   # The offline plugin loads a script from the internet unless a name here contains "iframe-worker".
-  polyfills: [iframe-worker.js]
+  polyfills: [iframe-worker.js, search-query.js]
 
 plugins:
   - search:
