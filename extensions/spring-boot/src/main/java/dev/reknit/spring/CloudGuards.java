@@ -10,56 +10,89 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.config.Configuration;
+import dev.reknit.runtime.config.Key;
+import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.internal.Compatibility;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The guards behind Spring Cloud's circuit breakers: a breaker, and each further policy that is configured for the id.
- * The blocking and the reactive breaker of an id share their state.
+ * Under the compatibility with Resilience4j, {@link Resilience4jCloud} adds its policies. The blocking and the reactive breaker of an id share their state.
  */
 final class CloudGuards {
     private static final List<Class<? extends Annotation>> POLICIES =
             List.of(CircuitBreaker.class, Timeout.class, Retry.class, Bulkhead.class, RateLimit.class);
-    private static final Map<String, Guard> GUARDS = new ConcurrentHashMap<>();
+    private static volatile Current current = new Current(Resilience4jCloud.DEFAULTS, new ConcurrentHashMap<>());
+
+    /** A breaker that the application has asked a factory for. */
+    record Id(String name, String group, boolean reactive) {}
+
+    private record Current(Resilience4jCloud imported, Map<Id, Guard> guards) {}
 
     private CloudGuards() {}
 
-    static Guard of(String id) {
-        return GUARDS.computeIfAbsent(id, CloudGuards::create);
+    static Guard of(Id id) {
+        Current now = current;
+        Guard known = now.guards.get(id);
+        return known != null ? known : now.guards.computeIfAbsent(id, absent -> create(id, now.imported));
     }
 
     /** Applies changed settings, which may add or remove a policy. The remaining policies keep their state. */
-    static void reconfigure() {
-        GUARDS.clear();
+    static void reconfigure(Resilience4jCloud imported) {
+        current = new Current(imported, new ConcurrentHashMap<>());
     }
 
-    private static Guard create(String id) {
+    static boolean followsResilience4j() {
+        return Resilience4jSettings.compatibility(Environment.system(), null) == Compatibility.RESILIENCE4J;
+    }
+
+    private static Guard create(Id id, Resilience4jCloud imported) {
+        boolean follows = followsResilience4j();
+        String place = place(id.name);
         List<PolicySettings<?>> policies = new ArrayList<>();
-        // Resilience4j selects the instances of a breaker and its time limiter by the id.
-        boolean imported = Resilience4jSettings.compatibility(Environment.system(), null) == Compatibility.RESILIENCE4J;
-        for (Class<? extends Annotation> each : POLICIES) {
-            if (each == CircuitBreaker.class) {
-                PolicySettings<CircuitBreaker> breaker = Guard.policy(CircuitBreaker.class);
-                policies.add(imported ? breaker.with(CircuitBreaker::name, id) : breaker);
-            } else if (each == Timeout.class && (isSet(place(id), each) || (imported && hasTimeLimiter(id)))) {
-                // Abandon attempts that time out, because an interrupt does not end the socket read of a blocking
-                // client.
-                PolicySettings<Timeout> timeout = Guard.policy(Timeout.class).with(Timeout::mode, TimeoutMode.ABANDON);
-                policies.add(imported ? timeout.with(Timeout::name, id) : timeout);
-            } else if (isSet(place(id), each)) {
-                policies.add(Guard.policy(each));
-            }
+        if (isSet(place, Retry.class)) {
+            policies.add(Guard.policy(Retry.class));
         }
-        return Guard.of(CloudGuards.class, id, policies.toArray(PolicySettings<?>[]::new));
+        policies.add(follows ? imported.breaker(id) : Guard.policy(CircuitBreaker.class));
+        if (isSet(place, RateLimit.class)) {
+            policies.add(Guard.policy(RateLimit.class));
+        }
+        // Spring Cloud's time limit begins when its bulkhead has admitted the call.
+        boolean ownBulkhead = isSet(place, Bulkhead.class);
+        PolicySettings<Bulkhead> bulkhead = follows && !ownBulkhead ? imported.bulkhead(id) : null;
+        if (bulkhead != null) {
+            policies.add(bulkhead);
+        }
+        if (isSet(place, Timeout.class) || (follows && imported.hasTimeLimit(id))) {
+            // Attempts are abandoned, because an interrupt does not end the socket read of a blocking client.
+            policies.add(
+                    follows
+                            ? imported.timeLimit(id)
+                            : Guard.policy(Timeout.class).with(Timeout::mode, TimeoutMode.ABANDON));
+        }
+        if (ownBulkhead) {
+            policies.add(Guard.policy(Bulkhead.class));
+        }
+        return Guard.inOrder(id.name, policies.toArray(PolicySettings<?>[]::new));
     }
 
-    private static boolean hasTimeLimiter(String id) {
-        return isSet(Compatibility.IMPORTED + id, Timeout.class)
-                || isSet(Compatibility.IMPORTED + Compatibility.ANY_NAME, Timeout.class);
+    /** Returns an order for these guards, if the application's lacks a policy that every id gets. */
+    static Optional<Setting> completed(Setting order) {
+        String missing = Stream.of("Bulkhead", "Timeout")
+                .filter(each -> !RuntimeKeys.uniform(order.value()).contains(RuntimeKeys.uniform(each)))
+                .map(each -> ", " + each)
+                .collect(Collectors.joining());
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Setting(
+                        CloudGuards.class.getName() + "/" + Key.ORDER, order.value() + missing, order.origin()));
     }
 
     private static boolean isSet(String place, Class<? extends Annotation> policy) {

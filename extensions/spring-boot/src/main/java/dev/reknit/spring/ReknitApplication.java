@@ -47,13 +47,16 @@ public final class ReknitApplication
 
     private final ConfigurableApplicationContext context;
     private final List<Environment> tests = new ArrayList<>();
-    private List<Setting> settings = List.of();
+    private Settings settings = new Settings(List.of(), Resilience4jCloud.DEFAULTS);
     private volatile boolean running;
     private volatile EarlyPlans plans = EarlyPlans.NONE;
     private @Nullable TestStores testStores;
 
     /** Null for an auxiliary context, such as Spring Cloud's bootstrap context. */
     private @Nullable ContextLifecycle lifecycle;
+
+    /** The runtime's settings, and those that select the policies of Spring Cloud's breakers. */
+    record Settings(List<Setting> all, Resilience4jCloud cloud) {}
 
     ReknitApplication(ConfigurableApplicationContext context) {
         this.context = context;
@@ -71,44 +74,56 @@ public final class ReknitApplication
     /** Reads and checks the settings again, because beans may have added properties by now. */
     @Override
     public void afterSingletonsInstantiated() {
-        List<Setting> checked = read(Environment.system()::publish);
-        Set<Site> withIdleSettings = ValueCheck.check(checked, context);
+        Settings checked = read(Environment.system()::publish);
+        Set<Site> withIdleSettings = ValueCheck.check(checked.all, context);
         takeOver(checked);
+        ClassLoader loader = context.getBeanFactory().getBeanClassLoader();
+        ReplacedLibrary.report(
+                Resilience4jSettings.compatibility(Environment.system(), loader),
+                loader,
+                Environment.system()::publish);
         plans = EarlyPlans.of(context, withIdleSettings);
         plans.planIn(Environment.system());
         // A test slice has only some of the beans, and perhaps no data source.
         if (context.containsBeanDefinition(WeavingCheck.BEAN)
                 && context.getEnvironment()
                         .getProperty(EnableAutoConfiguration.ENABLED_OVERRIDE_PROPERTY, Boolean.class, true)) {
-            ConfiguredNames names = new ConfiguredNames(checked, context);
+            ConfiguredNames names = new ConfiguredNames(checked.all, context);
             names.startStores();
             names.reportUnusedConfigurations();
         }
     }
 
-    private List<Setting> read(Consumer<Event> warnings) {
+    private Settings read(Consumer<Event> warnings) {
         List<Setting> read = new ArrayList<>(SpringSettings.read(context));
-        read.addAll(Resilience4jSettings.read(context, List.copyOf(read), warnings));
-        return testStores == null
-                ? read
-                : testStores.withLocks(read, context.getBeanFactory().getBeanClassLoader());
+        Settings imported = Resilience4jSettings.read(context, List.copyOf(read), warnings);
+        read.addAll(imported.all);
+        return new Settings(
+                testStores == null
+                        ? read
+                        : testStores.withLocks(read, context.getBeanFactory().getBeanClassLoader()),
+                imported.cloud);
     }
 
-    private void takeOver(List<Setting> next) {
+    private void takeOver(Settings next) {
         takeOver(next, false);
     }
 
-    private void takeOver(List<Setting> next, boolean refreshed) {
+    private void takeOver(Settings next, boolean refreshed) {
         synchronized (ALIVE) {
             Environment.system()
                     .configuration()
-                    .supply(next, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical, refreshed);
+                    .supply(next.all, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical, refreshed);
             tests.forEach(each -> each.configuration()
-                    .supply(next, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical, refreshed));
+                    .supply(
+                            next.all,
+                            context.getBeanFactory().getBeanClassLoader(),
+                            RuntimeKeys::canonical,
+                            refreshed));
             if (lifecycle != null) {
                 lifecycle.activate();
             }
-            CloudGuards.reconfigure();
+            CloudGuards.reconfigure(next.cloud);
             BeanFactory beans = context.getBeanFactory();
             Environment.instancesFrom(type -> beans.getBeanProvider(type).getIfUnique());
             settings = next;
@@ -143,8 +158,8 @@ public final class ReknitApplication
 
     private void refresh() {
         try {
-            List<Setting> next = read(Environment.system()::publish);
-            ValueCheck.check(next, context);
+            Settings next = read(Environment.system()::publish);
+            ValueCheck.check(next.all, context);
             takeOver(next, true);
         } catch (SettingException wrong) {
             Environment.system().publish(SpringCode.SPRING_REFRESH_REJECTED.with(wrong.getMessage()));
@@ -203,6 +218,7 @@ public final class ReknitApplication
         } else {
             Environment.instancesFrom(type -> null);
             Environment.system().configuration().supply(List.of(), null, RuntimeKeys::canonical, false);
+            CloudGuards.reconfigure(Resilience4jCloud.DEFAULTS);
         }
     }
 }

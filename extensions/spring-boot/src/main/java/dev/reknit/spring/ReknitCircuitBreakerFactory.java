@@ -2,6 +2,7 @@ package dev.reknit.spring;
 
 import dev.reknit.CircuitBreaker;
 import dev.reknit.runtime.Guard;
+import dev.reknit.spring.CloudGuards.Id;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +20,10 @@ public final class ReknitCircuitBreakerFactory
 
     /** Builds the guard of an id. */
     public static final class GuardBuilder implements ConfigBuilder<Guard> {
-        private final String id;
+        private final Id id;
         private @Nullable Guard guard;
 
-        GuardBuilder(String id) {
+        GuardBuilder(Id id) {
             this.id = id;
         }
 
@@ -34,7 +35,7 @@ public final class ReknitCircuitBreakerFactory
 
         /** Returns the breaker's id. */
         public String id() {
-            return id;
+            return id.name();
         }
 
         @Override
@@ -45,7 +46,7 @@ public final class ReknitCircuitBreakerFactory
 
     @Override
     protected GuardBuilder configBuilder(String id) {
-        return new GuardBuilder(id);
+        return new GuardBuilder(new Id(id, id, false));
     }
 
     @Override
@@ -55,10 +56,17 @@ public final class ReknitCircuitBreakerFactory
 
     @Override
     public org.springframework.cloud.client.circuitbreaker.CircuitBreaker create(String id) {
+        return create(id, id);
+    }
+
+    /** Creates the breaker of an id in a group. Only the compatibility with Resilience4j gives the group a meaning. */
+    @Override
+    public org.springframework.cloud.client.circuitbreaker.CircuitBreaker create(String id, String group) {
+        Id asked = new Id(id, group, false);
         Guard custom = byDefault == null
                 ? getConfigurations().get(id)
                 : getConfigurations().computeIfAbsent(id, byDefault);
-        Supplier<Guard> guard = () -> custom != null ? custom : CloudGuards.of(id);
+        Supplier<Guard> guard = () -> custom != null ? custom : CloudGuards.of(asked);
         return new org.springframework.cloud.client.circuitbreaker.CircuitBreaker() {
             @Override
             public <T> T run(Supplier<T> call, Function<Throwable, T> fallback) {
@@ -66,6 +74,11 @@ public final class ReknitCircuitBreakerFactory
                     return guard.get().call(call::get);
                 } catch (Exception failure) { // Feign and Kotlin also throw checked exceptions.
                     return fallback.apply(failure);
+                } catch (Error error) {
+                    if (custom == null && CloudGuards.followsResilience4j()) {
+                        return fallback.apply(error);
+                    }
+                    throw error;
                 }
             }
         };

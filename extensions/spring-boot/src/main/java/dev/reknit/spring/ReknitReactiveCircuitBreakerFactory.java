@@ -2,6 +2,7 @@ package dev.reknit.spring;
 
 import dev.reknit.reactor.Publishers;
 import dev.reknit.runtime.Guard;
+import dev.reknit.spring.CloudGuards.Id;
 import dev.reknit.spring.ReknitCircuitBreakerFactory.GuardBuilder;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,7 +18,7 @@ public final class ReknitReactiveCircuitBreakerFactory extends ReactiveCircuitBr
 
     @Override
     protected GuardBuilder configBuilder(String id) {
-        return new GuardBuilder(id);
+        return new GuardBuilder(new Id(id, id, true));
     }
 
     @Override
@@ -27,10 +28,17 @@ public final class ReknitReactiveCircuitBreakerFactory extends ReactiveCircuitBr
 
     @Override
     public ReactiveCircuitBreaker create(String id) {
+        return create(id, id);
+    }
+
+    /** Creates the breaker of an id in a group. Only the compatibility with Resilience4j gives the group a meaning. */
+    @Override
+    public ReactiveCircuitBreaker create(String id, String group) {
+        Id asked = new Id(id, group, true);
         Guard custom = byDefault == null
                 ? getConfigurations().get(id)
                 : getConfigurations().computeIfAbsent(id, byDefault);
-        Supplier<Guard> guard = () -> custom != null ? custom : CloudGuards.of(id);
+        Supplier<Guard> guard = () -> custom != null ? custom : CloudGuards.of(asked);
         return new Guarding(guard);
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import dev.reknit.runtime.config.Setting;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,8 +13,8 @@ enum Resilience4jModule {
             "backends",
             "max-attempts wait-duration enable-exponential-backoff exponential-backoff-multiplier"
                     + " exponential-max-wait-duration enable-randomized-wait randomized-wait-factor"
-                    + " retry-exceptions ignore-exceptions",
-            "retry-exception-predicate result-predicate consume-result-before-retry-attempt interval-bi-function"),
+                    + " retry-exceptions ignore-exceptions retry-exception-predicate result-predicate fail-after-max-attempts",
+            "consume-result-before-retry-attempt interval-bi-function"),
     CIRCUITBREAKER(
             "CircuitBreaker",
             "circuit-breaker-aspect-order",
@@ -21,8 +22,9 @@ enum Resilience4jModule {
             "failure-rate-threshold sliding-window-type sliding-window-size minimum-number-of-calls"
                     + " wait-duration-in-open-state enable-exponential-backoff exponential-backoff-multiplier"
                     + " exponential-max-wait-duration-in-open-state permitted-number-of-calls-in-half-open-state"
-                    + " slow-call-duration-threshold slow-call-rate-threshold record-exceptions ignore-exceptions",
-            "record-failure-predicate record-result-predicate ignore-exception-predicate initial-state"),
+                    + " slow-call-duration-threshold slow-call-rate-threshold record-exceptions ignore-exceptions"
+                    + " record-failure-predicate record-result-predicate ignore-exception-predicate",
+            "initial-state"),
     RATELIMITER(
             "RateLimit",
             "rate-limiter-aspect-order",
@@ -30,26 +32,26 @@ enum Resilience4jModule {
             "limit-for-period limit-refresh-period timeout-duration",
             ""),
     TIMELIMITER("Timeout", "time-limiter-aspect-order", "", "timeout-duration cancel-running-future", ""),
-    BULKHEAD("Bulkhead", "bulkhead-aspect-order", "backends", "max-concurrent-calls max-wait-duration", "");
+    BULKHEAD("Bulkhead", "bulkhead-aspect-order", "backends", "max-concurrent-calls max-wait-duration", ""),
+    /** Only Spring Cloud's blocking factory uses these settings. */
+    THREAD_POOL_BULKHEAD(
+            "Bulkhead",
+            "",
+            "backends",
+            "max-thread-pool-size core-thread-pool-size queue-capacity keep-alive-duration",
+            "");
+
+    /** The modules that annotations use. */
+    static final List<Resilience4jModule> ASPECTS = List.of(RETRY, CIRCUITBREAKER, RATELIMITER, TIMELIMITER, BULKHEAD);
 
     static final String BASE = "base-config";
 
     /** The remedies for keys without a counterpart, by the uniform end of a key. */
     private static final Map<String, String> REMEDIES = Map.ofEntries(
-            Map.entry("retryexceptionpredicate", "move the predicate into a method, and name it in @Classify(retryIf)"),
-            Map.entry("resultpredicate", "move the predicate into a method, and name it in @Retry(on)"),
             Map.entry("consumeresultbeforeretryattempt", "use an event listener; discarded results are closed"),
             Map.entry("intervalbifunction", "set a backoff, or throw an exception that implements RetryAfter"),
-            Map.entry("recordfailurepredicate", "move the predicate into a method, and name it in @Classify(failIf)"),
-            Map.entry("recordresultpredicate", "move the predicate into a method, and name it in @Classify(failIf)"),
-            Map.entry("ignoreexceptionpredicate", "move the predicate into a method, and name it in @Classify(failIf)"),
             Map.entry("initialstate", "set the state with Reknit.circuitBreakers() after the start"),
-            Map.entry("registerhealthindicator", "none is needed: the health indicator reknit lists open breakers"),
             Map.entry("allowhealthindicatortofail", "list the breaker's name in reknit.health.breakers"),
-            Map.entry("eventconsumerbuffersize", "set reknit.events.size"),
-            Map.entry(
-                    "automatictransitionfromopentohalfopenenabled",
-                    "none is needed: the next call makes the transition"),
             Map.entry("maxwaitdurationinhalfopenstate", "set the breaker's trial-timeout"));
 
     final String policy;
@@ -75,7 +77,7 @@ enum Resilience4jModule {
 
     /** Returns a property of the module, such as {@code retry.configs}. */
     String property(String key) {
-        return name().toLowerCase(Locale.ROOT) + "." + key;
+        return name().toLowerCase(Locale.ROOT).replace('_', '-') + "." + key;
     }
 
     List<String> instanceMaps() {
@@ -96,8 +98,33 @@ enum Resilience4jModule {
         if (uniform.startsWith("resilience4jthreadpoolbulkhead")) {
             return "size the executor of @Async instead";
         }
+        if (property.startsWith(Resilience4jCloud.ROOT)
+                && lastOf(property).equals("enabled")
+                && !uniform.contains("micrometer")) {
+            return "the starter provides its own factories; to have none, exclude ReknitCloudAutoConfiguration";
+        }
         return REMEDIES.getOrDefault(
-                RuntimeKeys.uniform(property.substring(property.lastIndexOf('.') + 1)),
+                lastOf(property),
                 "check the spelling, or remove the keys; docs/resilience4j.md lists those that are read");
+    }
+
+    /** Returns whether a property without a counterpart asks for nothing that Reknit lacks. */
+    static boolean isHarmless(Setting property) {
+        String value = property.value().strip().toLowerCase(Locale.ROOT);
+        return switch (lastOf(property.key())) {
+            case "registerhealthindicator",
+                    "automatictransitionfromopentohalfopenenabled",
+                    "eventconsumerbuffersize",
+                    "subscribeforevents",
+                    "writablestacktraceenabled" -> true;
+            case "allowhealthindicatortofail", "enablerandomizedwait" -> value.equals("false");
+            case "maxwaitdurationinhalfopenstate" -> value.matches("0[a-z]*|pt0s");
+            case "enabled" -> property.key().startsWith(Resilience4jCloud.ROOT) && value.equals("true");
+            default -> false;
+        };
+    }
+
+    private static String lastOf(String property) {
+        return RuntimeKeys.uniform(property.substring(property.lastIndexOf('.') + 1));
     }
 }

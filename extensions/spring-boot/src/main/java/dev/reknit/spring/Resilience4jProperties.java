@@ -25,18 +25,20 @@ import org.springframework.boot.context.properties.source.IterableConfigurationP
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Reads the properties under {@code resilience4j} with Spring's {@link Binder}, as Resilience4j does, so that relaxed
+ * Reads the properties under a name such as {@code resilience4j} with Spring's {@link Binder}, as Resilience4j does, so that relaxed
  * names, placeholders, lists and environment variables mean the same. It remembers which properties were read. The
  * settings that it returns have Resilience4j's keys. Not thread-safe.
  */
 final class Resilience4jProperties {
-    private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("resilience4j");
-
+    private final ConfigurationPropertyName root;
     private final ConfigurableEnvironment environment;
     private final Binder binder;
 
     /** The names that were asked for, by their letters and digits. */
     private final Map<String, ConfigurationPropertyName> asked = new HashMap<>();
+
+    /** The maps that were read as a whole. */
+    private final List<ConfigurationPropertyName> maps = new ArrayList<>();
 
     /**
      * An instance or a shared configuration.
@@ -45,7 +47,8 @@ final class Resilience4jProperties {
      */
     record Entry(String name, Map<String, Setting> values) {}
 
-    Resilience4jProperties(ConfigurableEnvironment environment) {
+    Resilience4jProperties(ConfigurableEnvironment environment, String root) {
+        this.root = ConfigurationPropertyName.of(root);
         this.environment = environment;
         binder = Binder.get(environment);
     }
@@ -56,7 +59,7 @@ final class Resilience4jProperties {
      * @throws SettingException if a value has an unresolved placeholder, or a list has gaps
      */
     Map<String, Entry> entries(String map, List<String> keys) {
-        ConfigurationPropertyName parent = ROOT.append(map);
+        ConfigurationPropertyName parent = root.append(map);
         Map<String, ConfigurationPropertyName> names = new LinkedHashMap<>();
         // The weakest source wins, because a file has the exact spelling, by which Spring then finds the variables.
         forEach((source, name) -> {
@@ -81,7 +84,25 @@ final class Resilience4jProperties {
     /** Returns a property such as {@code retry.retry-aspect-order}; null if it is not set. */
     @Nullable
     Setting value(String key) {
-        return value(ROOT.append(key));
+        return value(root.append(key));
+    }
+
+    /**
+     * Returns a map of flags, by their names as written.
+     *
+     * @throws SettingException if a value is not a flag
+     */
+    Map<String, Boolean> flags(String map) {
+        ConfigurationPropertyName name = root.append(map);
+        maps.add(name);
+        try {
+            return binder.bind(name, Bindable.mapOf(String.class, Boolean.class))
+                    .orElseGet(Map::of);
+        } catch (BindException malformed) {
+            throw new SettingException(
+                    new Setting(name.toString(), "", "Spring's environment"),
+                    "cannot be bound; write true or false for each name");
+        }
     }
 
     private @Nullable Setting value(ConfigurationPropertyName name) {
@@ -117,7 +138,7 @@ final class Resilience4jProperties {
         return setting;
     }
 
-    /** Returns the properties that have not been read, without their values. */
+    /** Returns the properties that have not been read. Their values may be secrets. */
     List<Setting> unread() {
         Map<String, Setting> unread = new LinkedHashMap<>();
         forEach((source, element) -> {
@@ -127,9 +148,15 @@ final class Resilience4jProperties {
             ConfigurationProperty property = source.getConfigurationProperty(element);
             // A variable may have the letters of a known name, with underscores where Spring does not look for them.
             if (property != null
+                    && maps.stream().noneMatch(each -> each.isAncestorOf(name))
                     && (known == null
                             || source.getConfigurationProperty(inList ? known.append("[0]") : known) == null)) {
-                unread.putIfAbsent(name.toString(), new Setting(asWritten(name), "", SpringSettings.place(property)));
+                unread.putIfAbsent(
+                        name.toString(),
+                        new Setting(
+                                asWritten(name),
+                                environment.resolvePlaceholders(String.valueOf(property.getValue())),
+                                SpringSettings.place(property)));
             }
         });
         return List.copyOf(unread.values());
@@ -144,7 +171,7 @@ final class Resilience4jProperties {
     private void forEach(BiConsumer<ConfigurationPropertySource, ConfigurationPropertyName> action) {
         for (ConfigurationPropertySource each : ConfigurationPropertySources.get(environment)) {
             if (each instanceof IterableConfigurationPropertySource source) {
-                source.stream().filter(ROOT::isAncestorOf).forEach(name -> action.accept(source, name));
+                source.stream().filter(root::isAncestorOf).forEach(name -> action.accept(source, name));
             }
         }
     }

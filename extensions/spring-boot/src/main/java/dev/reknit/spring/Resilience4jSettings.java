@@ -7,13 +7,16 @@ import dev.reknit.runtime.config.Validity;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.spring.ReknitApplication.Settings;
 import dev.reknit.spring.Resilience4jProperties.Entry;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
@@ -24,7 +27,11 @@ import org.springframework.util.ClassUtils;
  * the values.
  */
 final class Resilience4jSettings {
-    private static final String DEFAULT = "default";
+    static final String DEFAULT = "default";
+
+    /** Precedes the imported name of a breaker's configuration, if an instance has the same name. */
+    static final String HIDDEN = "hidden-configuration-";
+
     private static final String ORDER = "reknit/order";
 
     /** The order of the outermost aspect; the others follow in steps of one. */
@@ -53,7 +60,7 @@ final class Resilience4jSettings {
      * @param own the settings under {@code reknit}
      * @throws SettingException if a value is invalid, or a key without a counterpart decides what happens to calls
      */
-    static List<Setting> read(ConfigurableApplicationContext context, List<Setting> own, Consumer<Event> warnings) {
+    static Settings read(ConfigurableApplicationContext context, List<Setting> own, Consumer<Event> warnings) {
         ClassLoader loader = context.getBeanFactory().getBeanClassLoader();
         // A separate environment sees reknit.properties, but not the settings of another application.
         Environment separate = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
@@ -69,28 +76,48 @@ final class Resilience4jSettings {
         if (selected != null && !own.contains(selected)) {
             imported.add(selected);
         }
-        Resilience4jProperties properties = new Resilience4jProperties(context.getEnvironment());
+        Resilience4jProperties properties = new Resilience4jProperties(context.getEnvironment(), "resilience4j");
         if (Validity.compatibility(selected) != Compatibility.RESILIENCE4J) {
-            if (!ClassUtils.isPresent("io.github.resilience4j.core.Registry", loader)) {
+            if (ReplacedLibrary.find(Compatibility.RESILIENCE4J, loader) == null) {
                 properties.unread().stream()
                         .findFirst()
                         .ifPresent(each -> warnings.accept(SpringCode.SPRING_RESILIENCE4J_NOT_READ.with(place(each))));
             }
-            return imported;
+            return new Settings(imported, Resilience4jCloud.DEFAULTS);
         }
         List<SettingException> wrong = new ArrayList<>();
-        for (Resilience4jModule each : Resilience4jModule.values()) {
-            new Resilience4jSettings(each, properties).addTo(imported, wrong, loader);
+        boolean hasFactory = hasCloudFactory(context);
+        Map<Resilience4jModule, Resilience4jSettings> modules = new EnumMap<>(Resilience4jModule.class);
+        for (Resilience4jModule each : hasFactory ? List.of(Resilience4jModule.values()) : Resilience4jModule.ASPECTS) {
+            Resilience4jSettings module = new Resilience4jSettings(each, properties);
+            module.addTo(imported, wrong, loader);
+            modules.put(each, module);
         }
-        checkOrder(properties, setting(separate, ORDER, loader) != null);
+        Setting order = setting(separate, ORDER, loader);
+        checkOrder(properties, order != null);
+        if (order != null) {
+            CloudGuards.completed(order).ifPresent(imported::add);
+        }
         SettingException.throwAny(wrong);
-        properties.unread().stream()
+        Resilience4jProperties ofCloud = new Resilience4jProperties(context.getEnvironment(), Resilience4jCloud.ROOT);
+        Resilience4jCloud cloud = Resilience4jCloud.read(modules, ofCloud);
+        Stream.concat(
+                        properties.unread().stream(),
+                        ofCloud.unread().stream().filter(each -> each.key().contains(".resilience4j.")))
+                .filter(each -> !Resilience4jModule.isHarmless(each))
                 .collect(Collectors.groupingBy(
                         each -> Resilience4jModule.remedy(each.key()),
                         LinkedHashMap::new,
                         Collectors.mapping(Resilience4jSettings::place, Collectors.joining(", "))))
                 .forEach((fix, keys) -> warnings.accept(SpringCode.SPRING_RESILIENCE4J_UNSUPPORTED.with(keys, fix)));
-        return imported;
+        return new Settings(imported, cloud);
+    }
+
+    private static boolean hasCloudFactory(ConfigurableApplicationContext context) {
+        return ClassUtils.isPresent(
+                        "org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory",
+                        Resilience4jSettings.class.getClassLoader())
+                && context.getBeanNamesForType(ReknitCircuitBreakerFactory.class, true, false).length > 0;
     }
 
     /** Returns the library that an environment's settings select. */
@@ -110,7 +137,7 @@ final class Resilience4jSettings {
     private static void checkOrder(Resilience4jProperties properties, boolean replaced) {
         Setting latest = null;
         long outer = Long.MIN_VALUE;
-        for (Resilience4jModule each : Resilience4jModule.values()) {
+        for (Resilience4jModule each : Resilience4jModule.ASPECTS) {
             Setting set = properties.value(each.property(each.orderKey));
             long order = set == null
                     ? (long) FIRST_ASPECT_ORDER + each.ordinal()
@@ -129,12 +156,35 @@ final class Resilience4jSettings {
         Map<String, Entry> named = new LinkedHashMap<>(configs);
         named.putAll(instances);
         Entry fallback = configs.get(DEFAULT);
-        if (fallback != null) {
+        if (fallback != null && module != Resilience4jModule.THREAD_POOL_BULKHEAD) {
             imported.addAll(translate(Compatibility.ANY_NAME, fallback, loader));
         }
         named.forEach((uniform, entry) -> imported.addAll(translate(uniform, entry, loader)));
+        if (module == Resilience4jModule.CIRCUITBREAKER) {
+            configs.forEach((uniform, entry) -> {
+                if (instances.containsKey(uniform)) {
+                    imported.addAll(translate(HIDDEN + uniform, entry, loader));
+                }
+            });
+        }
         configs.values().forEach(each -> reject(each, wrong));
         instances.values().forEach(each -> reject(each, wrong));
+    }
+
+    boolean hasInstance(String name) {
+        return instances.containsKey(RuntimeKeys.uniform(name));
+    }
+
+    boolean hasConfiguration(String name) {
+        return configs.containsKey(RuntimeKeys.uniform(name));
+    }
+
+    /** Returns the value of a key that applies to a name; null if it has its default. */
+    @Nullable
+    Setting value(String name, String key) {
+        String uniform = RuntimeKeys.uniform(name);
+        Entry entry = instances.getOrDefault(uniform, configs.getOrDefault(uniform, configs.get(DEFAULT)));
+        return entry == null ? null : Resilience4jTranslation.find(lineage(entry), key);
     }
 
     private List<Setting> translate(String name, Entry entry, @Nullable ClassLoader loader) {

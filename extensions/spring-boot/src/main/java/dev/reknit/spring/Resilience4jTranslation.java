@@ -3,7 +3,9 @@ package dev.reknit.spring;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.internal.Compatibility;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.spring.Resilience4jProperties.Entry;
+import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.core.convert.ConversionException;
@@ -24,6 +27,12 @@ import org.springframework.util.StringUtils;
  * class.
  */
 final class Resilience4jTranslation {
+    /** Precedes the imported name of a thread pool, since a semaphore may have the same name. */
+    static final String POOL = "thread-pool-";
+
+    /** The default capacity of a thread pool's queue. */
+    static final int POOL_QUEUE = 100;
+
     private static final Map<String, String> EXCEPTIONS = Map.of(
             "io.github.resilience4j.circuitbreaker.CallNotPermittedException", "dev.reknit.CircuitBreakerOpenException",
             "io.github.resilience4j.ratelimiter.RequestNotPermitted", "dev.reknit.RateLimitException",
@@ -33,7 +42,7 @@ final class Resilience4jTranslation {
     private static final String MULTIPLIER = "exponential-backoff-multiplier";
     private static final String DEFAULT_MULTIPLIER = "1.5";
     private static final String DEFAULT_RANDOM_FACTOR = "0.5";
-    private static final String LONGEST_QUEUE = "1000000";
+    private static final int LONGEST_QUEUE = 1_000_000;
 
     private final String prefix;
     private final Resilience4jModule module;
@@ -47,7 +56,8 @@ final class Resilience4jTranslation {
      * @param lineage the instance and the configurations from which it inherits, nearest first
      */
     Resilience4jTranslation(String name, Resilience4jModule module, List<Entry> lineage, @Nullable ClassLoader loader) {
-        this.prefix = Compatibility.IMPORTED + name + "/" + module.policy + "/";
+        this.prefix = Compatibility.IMPORTED + (module == Resilience4jModule.THREAD_POOL_BULKHEAD ? POOL : "") + name
+                + "/" + module.policy + "/";
         this.module = module;
         this.lineage = lineage;
         this.loader = loader;
@@ -80,16 +90,28 @@ final class Resilience4jTranslation {
                 copy(
                         "max-wait-duration",
                         "waitingTaskQueue",
-                        each -> duration(each).isZero() ? "0" : LONGEST_QUEUE);
+                        each -> duration(each).isZero() ? "0" : Integer.toString(LONGEST_QUEUE));
             }
+            case THREAD_POOL_BULKHEAD -> threadPool();
         }
         return settings;
     }
 
     private void retry() {
         copy("max-attempts", "maxAttempts", Resilience4jTranslation::count);
-        copy("retry-exceptions", "retryOn", each -> each.value().isEmpty() ? "java.lang.Exception" : classes(each));
-        copy("ignore-exceptions", "abortOn", this::classes);
+        exceptions(
+                "retry-exceptions",
+                find(lineage, "retry-exception-predicate"),
+                "retryOn",
+                "java.lang.Exception",
+                PolicyOptions.FAILURE_TEST);
+        exceptions("ignore-exceptions", null, "abortOn", "", PolicyOptions.IGNORE_TEST);
+        copy("result-predicate", PolicyOptions.RESULT_TEST, this::predicate);
+        Setting fails = find(lineage, "fail-after-max-attempts");
+        if (fails != null && isOn(fails) && find(lineage, "result-predicate") != null) {
+            throw new SettingException(
+                    fails, "has no counterpart, the caller gets the last result; test it there, and remove the key");
+        }
         // The entry that sets the wait decides on the backoff, by its own keys and those that it inherits.
         List<Entry> from = from("wait-duration");
         Setting wait = find(from, "wait-duration");
@@ -131,8 +153,19 @@ final class Resilience4jTranslation {
         if (find(lineage, "slow-call-duration-threshold") == null) {
             copy("slow-call-rate-threshold", "slowCall", each -> "60s");
         }
-        copy("record-exceptions", "failOn", this::recorded);
-        copy("ignore-exceptions", "skipOn", this::classes);
+        exceptions(
+                "record-exceptions",
+                besideList("record-failure-predicate", "record-exceptions"),
+                "failOn",
+                "java.lang.Throwable",
+                PolicyOptions.FAILURE_TEST);
+        copy("record-result-predicate", PolicyOptions.RESULT_TEST, this::predicate);
+        exceptions(
+                "ignore-exceptions",
+                besideList("ignore-exception-predicate", "ignore-exceptions"),
+                "skipOn",
+                "",
+                PolicyOptions.IGNORE_TEST);
         // The entry that sets the wait decides on the backoff, by its own keys alone.
         List<Entry> from = from("wait-duration-in-open-state");
         Setting wait = find(from, "wait-duration-in-open-state");
@@ -161,12 +194,74 @@ final class Resilience4jTranslation {
         }
     }
 
-    /** Converts {@code recordExceptions}. A breaker counts a rejection only if its own class is listed. */
-    private String recorded(Setting list) {
-        String listed = list.value().isEmpty() ? Throwable.class.getName() : classes(list);
-        boolean coversRejections = StringUtils.commaDelimitedListToSet(listed).stream()
-                .anyMatch(each -> ClassUtils.resolveClassName(each, loader).isAssignableFrom(RuntimeException.class));
-        return coversRejections ? listed + "," + Compatibility.REJECTIONS : listed;
+    /** Converts a thread pool, whose callers wait for a thread without a time limit. */
+    private void threadPool() {
+        String origin = "default of resilience4j";
+        Setting threads = size("max-thread-pool-size", 1);
+        Setting queue = size("queue-capacity", 0);
+        settings.add(new Setting(prefix + "maxWait", Compatibility.NO_LIMIT, origin));
+        if (threads == null) {
+            settings.add(new Setting(
+                    prefix + "value", Integer.toString(Runtime.getRuntime().availableProcessors()), origin));
+        } else {
+            add("value", threads.value(), threads);
+        }
+        if (queue == null) {
+            settings.add(new Setting(prefix + "waitingTaskQueue", Integer.toString(POOL_QUEUE), origin));
+        } else {
+            add("waitingTaskQueue", queue.value(), queue);
+        }
+    }
+
+    /** Returns the nearest size of a thread pool that is not below a minimum, limited to that of a bulkhead. */
+    private @Nullable Setting size(String key, int least) {
+        for (Entry each : lineage) {
+            Setting found = find(List.of(each), key);
+            int size = found == null ? -1 : convert(found, Integer.class, "a whole number");
+            if (found != null && size >= least) {
+                return new Setting(found.key(), Integer.toString(Math.min(size, LONGEST_QUEUE)), found.origin());
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Converts a list of exceptions and the predicate that adds to it. They become a test if the attribute cannot say the
+     * same: with a predicate, or with {@code RuntimeException}, which covers Reknit's timeout but not the JDK's.
+     *
+     * @param empty the value of the attribute for an empty list
+     */
+    private void exceptions(String listKey, @Nullable Setting predicate, String attribute, String empty, String test) {
+        Setting list = find(lineage, listKey);
+        String listed = list == null ? "" : classes(list);
+        if (predicate != null) {
+            add(test, (listed.isEmpty() ? "" : listed + ",") + predicate(predicate), predicate);
+        } else if (list != null && List.of(listed.split(",", -1)).contains(RuntimeException.class.getName())) {
+            add(test, listed, list);
+        } else if (list != null) {
+            add(attribute, listed.isEmpty() ? empty : listed, list);
+        }
+    }
+
+    /** Returns the predicate of a breaker, unless a nearer entry sets its list, which discards the predicate. */
+    private @Nullable Setting besideList(String predicateKey, String listKey) {
+        return from(predicateKey).size() >= from(listKey).size() ? find(lineage, predicateKey) : null;
+    }
+
+    private String predicate(Setting name) {
+        try {
+            Class<?> type = ClassUtils.forName(name.value(), loader);
+            if (!Predicate.class.isAssignableFrom(type)
+                    || !Modifier.isPublic(type.getModifiers())
+                    || Modifier.isAbstract(type.getModifiers())
+                    || !ClassUtils.hasConstructor(type)) {
+                throw new SettingException(
+                        name, "allowed: a public Predicate with a public constructor without parameters");
+            }
+            return type.getName();
+        } catch (ClassNotFoundException | LinkageError missing) {
+            throw new SettingException(name, "there is no class " + name.value() + "; correct the name, or remove it");
+        }
     }
 
     private String classes(Setting list) {
@@ -202,7 +297,7 @@ final class Resilience4jTranslation {
     }
 
     /** Returns the nearest value of a key. An empty list is a value, whereas an empty number or duration is none. */
-    private static @Nullable Setting find(List<Entry> entries, String key) {
+    static @Nullable Setting find(List<Entry> entries, String key) {
         for (Entry each : entries) {
             Setting found = each.values().get(key);
             if (found != null && (!found.value().isEmpty() || key.endsWith("-exceptions"))) {
@@ -212,7 +307,7 @@ final class Resilience4jTranslation {
         return null;
     }
 
-    private static boolean isOn(@Nullable Setting flag) {
+    static boolean isOn(@Nullable Setting flag) {
         return flag != null && convert(flag, Boolean.class, "true or false");
     }
 

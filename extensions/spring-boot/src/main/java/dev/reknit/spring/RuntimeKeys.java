@@ -6,6 +6,7 @@ import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Spelling;
 import dev.reknit.runtime.internal.Compatibility;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;
 import java.lang.annotation.Annotation;
@@ -198,9 +199,11 @@ final class RuntimeKeys {
     }
 
     static List<String> attributes(Class<? extends Annotation> policy) {
-        return Stream.concat(
+        return Stream.of(
                         policy == Retry.class ? Stream.of(Key.ENABLED, "maxAttempts") : Stream.of(Key.ENABLED),
+                        PolicyOptions.flags(policy.getSimpleName()).stream(),
                         Stream.of(policy.getDeclaredMethods()).map(Method::getName))
+                .flatMap(Function.identity())
                 .sorted()
                 .toList();
     }

@@ -58,6 +58,12 @@ public enum SpringCode implements Condition {
             "origin",
             "set reknit.compatibility = resilience4j, or remove them"),
     SPRING_RESILIENCE4J_UNSUPPORTED("config", WARN, "settings of Resilience4j have no effect", "keys fix", ""),
+    SPRING_REPLACED_LIBRARY_PRESENT(
+            "config",
+            WARN,
+            "the replaced library is still on the class path, but its handlers, meters and context miss guarded calls",
+            "library location",
+            "migrate the code that uses it, also in starters, and exclude it unless a framework needs it"),
     SPRING_REFRESH_REJECTED(
             "config", ERROR, "refreshed settings rejected, the previous ones stay in force", "reason", "");
 

@@ -1,6 +1,9 @@
 package dev.reknit.spring;
 
 import java.util.List;
+import org.springframework.aot.AotDetector;
+import org.springframework.beans.factory.annotation.AnnotatedGenericBeanDefinition;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -54,6 +57,11 @@ final class TestContextSupport extends AbstractTestExecutionListener implements 
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {
             new ReknitInitializer().initialize(context);
             if (merged.getParent() == null) {
+                if (context.getBeanFactory() instanceof BeanDefinitionRegistry beans
+                        && !AotDetector.useGeneratedArtifacts()) {
+                    beans.registerBeanDefinition(
+                            SliceFactories.class.getName(), new AnnotatedGenericBeanDefinition(SliceFactories.class));
+                }
                 context.getBeanFactory().registerSingleton(TestStores.BEAN, new TestStores(context.getEnvironment()));
             }
         }

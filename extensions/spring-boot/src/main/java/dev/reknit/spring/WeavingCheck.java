@@ -7,12 +7,12 @@ import dev.reknit.Redundant;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.spring.ReknitProperties.Check;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -128,7 +128,8 @@ final class WeavingCheck implements SmartInitializingSingleton {
     }
 
     private static boolean isNotWoven(Class<?> type) {
-        if (type.isInterface() || Proxy.isProxyClass(type) || type.isSynthetic() || !isOfApplication(type)) {
+        // A generated class, such as the mock of an interface, is never woven, although it may copy annotations.
+        if (type.isInterface() || GeneratedClasses.bean(type) != type || !isOfApplication(type)) {
             return false;
         }
         try {

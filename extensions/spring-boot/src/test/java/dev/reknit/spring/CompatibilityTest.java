@@ -23,6 +23,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -50,6 +53,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("integration")
 class CompatibilityTest {
     private static final String INSTANCE = "resilience4j.retry.instances.slow-bank.";
+    private static final String BREAKER = "resilience4j.circuitbreaker.instances.bank.";
 
     private final ApplicationContextRunner plain = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(ReknitAutoConfiguration.class))
@@ -78,6 +82,12 @@ class CompatibilityTest {
         void guarded(Runnable call) {
             call.run();
         }
+    }
+
+    @BeforeEach
+    @AfterEach
+    void closeBreakers() {
+        Reknit.circuitBreakers().named("bank").forEach(each -> each.reset());
     }
 
     private static int attempts(Consumer<Runnable> method) {
@@ -188,6 +198,110 @@ class CompatibilityTest {
                 });
     }
 
+    /** Makes calls that fail in turn with the given exceptions, or succeed for null; returns how many are admitted. */
+    private static int admitted(Bank bank, int calls, RuntimeException... failures) {
+        AtomicInteger requests = new AtomicInteger();
+        for (int i = 0; i < calls; i++) {
+            catchThrowable(() -> bank.guarded(() -> {
+                RuntimeException failure = failures[requests.getAndIncrement() % failures.length];
+                if (failure != null) {
+                    throw failure;
+                }
+            }));
+        }
+        return requests.get();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other=true, 200",
+        "reknit.configs.bank.circuit-breaker.trials-by-ratio=false, 4",
+        "reknit.configs.bank.circuit-breaker.success-threshold=10, 4"
+    })
+    void partialRecovery_closesTheBreaker_unlessOwnKeysSayOtherwise(String setting, int requests) {
+        migrated.withPropertyValues(BREAKER + "slidingWindowSize=10", BREAKER + "waitDurationInOpenState=1h", setting)
+                .run(context -> {
+                    Reknit.circuitBreakers().named("bank").forEach(each -> each.halfOpen());
+                    assertThat(admitted(
+                                    context.getBean(Bank.class), 200, null, null, null, new IllegalStateException()))
+                            .isEqualTo(requests);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        BREAKER + "ignoreExceptions=java.lang.IllegalArgumentException, 30",
+        BREAKER + "ignoreExceptionPredicate=dev.reknit.spring.CompatibilityTest.Invalid, 30",
+        "reknit.configs.bank.circuit-breaker.skip-on=java.lang.IllegalArgumentException, 90"
+    })
+    void ignoredExceptions_areNotCounted_butSkippedOnesAreSuccesses(String setting, int requests) {
+        RuntimeException ignored = new IllegalArgumentException();
+        migrated.withPropertyValues(BREAKER + "slidingWindowSize=10", BREAKER + "waitDurationInOpenState=1h", setting)
+                .run(context -> assertThat(admitted(
+                                context.getBean(Bank.class), 90, ignored, ignored, new IllegalStateException()))
+                        .isEqualTo(requests));
+    }
+
+    /** A predicate of the application. */
+    public static class Invalid implements Predicate<Throwable> {
+        @Override
+        public boolean test(Throwable failure) {
+            return failure instanceof IllegalArgumentException;
+        }
+    }
+
+    @Test
+    void predicateClass_selectsWhatIsRetried_besideTheList_unlessAnOwnKeyDoes() {
+        ApplicationContextRunner tested =
+                migrated.withPropertyValues(INSTANCE + "retryExceptionPredicate=" + Invalid.class.getName());
+
+        expect(tested, 1, 3, 1);
+        expect(tested.withPropertyValues(INSTANCE + "retryExceptions=java.lang.IllegalStateException"), 3, 3, 3);
+        expect(tested.withPropertyValues("reknit.configs.slow-bank.retry.retry-on=java.lang.Exception"), 3, 3, 3);
+        fails(
+                migrated.withPropertyValues(
+                        INSTANCE + "resultPredicate=" + Invalid.class.getName(),
+                        INSTANCE + "failAfterMaxAttempts=true"),
+                "fail-after-max-attempts",
+                "no counterpart");
+    }
+
+    @Test
+    void keysThatAskForNothingMissing_areNotLogged(CapturedOutput log) {
+        migrated.withPropertyValues(
+                        BREAKER + "registerHealthIndicator=true",
+                        BREAKER + "allowHealthIndicatorToFail=${fail:false}",
+                        BREAKER + "automaticTransitionFromOpenToHalfOpenEnabled=true",
+                        BREAKER + "eventConsumerBufferSize=10",
+                        BREAKER + "maxWaitDurationInHalfOpenState=0s",
+                        BREAKER + "ignoreExceptions=io.github.resilience4j.ratelimiter.RequestNotPermitted",
+                        INSTANCE + "failAfterMaxAttempts=true")
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(log).doesNotContain("code=");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "resilience4j, io/github/resilience4j/core/Registry.class, true",
+        "spring-retry, org/springframework/retry/RetryOperations.class, true",
+        "none, io/github/resilience4j/core/Registry.class, false"
+    })
+    void replacedLibraryOnTheClassPath_isLogged(
+            String library, String file, boolean logged, @TempDir Path folder, CapturedOutput log) throws IOException {
+        Files.createDirectories(folder.resolve(file).getParent());
+        Files.createFile(folder.resolve(file));
+        try (var loader = new URLClassLoader(new URL[] {folder.toUri().toURL()}, Bank.class.getClassLoader())) {
+            plain.withClassLoader(loader)
+                    .withPropertyValues("reknit.compatibility=" + library)
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
+        if (logged) {
+            assertThat(log).containsOnlyOnce("SPRING_REPLACED_LIBRARY_PRESENT").contains(library, file);
+        } else {
+            assertThat(log).doesNotContain("code=");
+        }
+    }
+
     @Test
     void reknitProperties_turnsItOnToo(@TempDir Path folder) throws IOException {
         Files.writeString(folder.resolve("reknit.properties"), "reknit/compatibility = resilience4j");
@@ -258,7 +372,7 @@ class CompatibilityTest {
 
     @ParameterizedTest
     @CsvSource({
-        "retry.instances.bank.retry-exception-predicate, com.acme.Busy, @Classify(retryIf)",
+        "retry.instances.bank.retry-exception-predicate, com.acme.Busy, no class com.acme.Busy",
         "circuitbreaker.configs.default.initial-state, DISABLED, has no counterpart",
         "retry.instances.bank.base-config, missing, no such configuration",
         "retry.configs.loop.base-config, loop, cycle",
@@ -267,7 +381,8 @@ class CompatibilityTest {
         "retry.instances.bank.wait-duration, soon, a duration",
         "retry.instances.bank.retry-exceptions, com.acme.Missing, no class com.acme.Missing",
         "circuitbreaker.instances.bank.failure-rate-threshold, 0.5, percentage",
-        "circuitbreaker.circuit-breaker-aspect-order, 1, reknit.overrides.order"
+        "circuitbreaker.circuit-breaker-aspect-order, 1, reknit.overrides.order",
+        "circuitbreaker.instances.bank.record-failure-predicate, java.lang.String, a public Predicate"
     })
     void keyThatWouldChangeCalls_failsTheStart(String key, String value, String remedy) {
         fails(migrated.withPropertyValues("resilience4j." + key + "=" + value), key, remedy);

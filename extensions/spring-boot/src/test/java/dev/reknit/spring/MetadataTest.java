@@ -7,6 +7,7 @@ import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Tracing;
 import dev.reknit.runtime.internal.Compatibility;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.view.Json;
 import dev.reknit.spring.internal.NamedConfiguration;
@@ -179,6 +180,13 @@ class MetadataTest {
             add(policy + "enabled", Boolean.class.getName(), "Whether @" + name + " is enabled.", true);
             if (annotation == Retry.class) {
                 add(policy + "max-attempts", Integer.class.getName(), NamedConfigurationSource.ATTEMPTS + scope, 4);
+            }
+            for (String each : PolicyOptions.flags(name)) {
+                add(
+                        policy + RuntimeKeys.kebab(each),
+                        Boolean.class.getName(),
+                        NamedConfigurationSource.FLAGS.get(each) + scope,
+                        false);
             }
             Arrays.stream(annotation.getDeclaredMethods())
                     .sorted(Comparator.comparing(Method::getName))

@@ -13,6 +13,7 @@ import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
+import dev.reknit.runtime.internal.PolicyOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.annotation.Annotation;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -47,6 +49,13 @@ final class NamedConfigurationSource {
             Classify.class,
             Idempotent.class);
     static final String ATTEMPTS = "The maximum number of attempts, including the first; replaces max-retries.";
+
+    /** The descriptions of the flags that are no attributes. */
+    static final Map<String, String> FLAGS = Map.of(
+            PolicyOptions.TRIALS_BY_RATIO,
+            "Whether the ratios judge the trials of a half-open breaker, instead of its first failure.",
+            PolicyOptions.IGNORE_SKIPPED,
+            "Whether the exceptions in skip-on are not counted, instead of counting as successes.");
 
     private static final Path FILE = Path.of("src/main/java/dev/reknit/spring/internal/NamedConfiguration.java");
     private static final Pattern LINK = Pattern.compile("\\{@link\\w* (\\S+?)(?: ([^}]+))?}");
@@ -92,6 +101,8 @@ final class NamedConfigurationSource {
         if (policy == Retry.class) {
             properties.add(new Property("Integer", "maxAttempts", ATTEMPTS));
         }
+        PolicyOptions.flags(policy.getSimpleName())
+                .forEach(each -> properties.add(new Property("Boolean", each, FLAGS.get(each))));
         Stream.of(policy.getDeclaredMethods())
                 .sorted(Comparator.comparing(Method::getName))
                 .forEach(each -> properties.add(new Property(type(each), each.getName(), description(each))));

@@ -17,6 +17,7 @@ import dev.reknit.runtime.client.RequestMethods;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.repeat.CallMarks;
 import dev.reknit.runtime.repeat.DoubtfulFailures;
 import dev.reknit.runtime.repeat.FirstAttempts.Effect;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -515,6 +517,12 @@ public final class Classification {
             return chain.stream().noneMatch(lists::excludes);
         }
         return !excludes(lists, failure) && candidates(failure).stream().anyMatch(lists::matches);
+    }
+
+    /** Returns whether a predicate accepts one of the {@link #candidates} of a failure. */
+    @Internal
+    public boolean matches(Predicate<Object> test, Throwable failure) {
+        return candidates(failure).stream().anyMatch(test);
     }
 
     /** Returns whether a policy's list of exclusions, such as {@code skipOn}, selects a failure. */

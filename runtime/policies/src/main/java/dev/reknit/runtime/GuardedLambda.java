@@ -114,6 +114,13 @@ final class GuardedLambda implements Guarded, GuardTarget {
         return type.cast(annotations.get(type));
     }
 
+    /** Returns the name that {@link PolicySettings#importedAs} has given to a policy; null for none. */
+    @Nullable
+    String importedName(Class<? extends Annotation> policy) {
+        PolicySettings<?> found = settings.get(policy);
+        return found == null ? null : found.importedName();
+    }
+
     @Override
     public boolean mentions(String simpleName) {
         return names.contains(simpleName);

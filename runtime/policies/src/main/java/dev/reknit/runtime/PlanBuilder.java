@@ -211,12 +211,26 @@ final class PlanBuilder {
 
     private <A extends Annotation> @Nullable Policy create(PolicyFactory<A> factory) {
         A written = method.annotation(factory.annotation());
-        A annotation = written == null ? null : asConfigured(written);
+        if (written == null) {
+            return null;
+        }
+        String name = factory.annotation().getSimpleName();
+        String imported = method instanceof GuardedLambda lambda ? lambda.importedName(factory.annotation()) : null;
+        if (configured != null && imported != null) {
+            configured.importAs(name, imported);
+        }
+        A annotation = asConfigured(written);
         if (annotation == null) {
             return null;
         }
-        effective.put(factory.annotation().getSimpleName(), annotation);
-        return factory.create(annotation, context);
+        effective.put(name, annotation);
+        return configured == null
+                ? factory.create(annotation, context)
+                : factory.create(
+                        annotation,
+                        context,
+                        configured.options(
+                                written, method.isOfMethod(factory.annotation()), new Explicit(method, written)));
     }
 
     /** Returns an annotation with the configured values applied; null if the configuration disables the annotation. */

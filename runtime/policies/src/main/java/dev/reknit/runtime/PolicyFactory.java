@@ -1,6 +1,8 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;
+import java.util.Map;
 
 /**
  * Creates the policy for an annotation. Found by {@link java.util.ServiceLoader}, so extensions can add policies.
@@ -22,4 +24,14 @@ public interface PolicyFactory<A extends Annotation> {
      *     value found and the values allowed
      */
     Policy create(A annotation, PlanContext context);
+
+    /**
+     * Creates a policy of the runtime that has settings besides the attributes of its annotation.
+     *
+     * @param options the values of those that are set, by name
+     */
+    @Internal
+    default Policy create(A annotation, PlanContext context, Map<String, Object> options) {
+        return create(annotation, context);
+    }
 }

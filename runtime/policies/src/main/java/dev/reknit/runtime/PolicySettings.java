@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.config.SyntheticAnnotation;
+import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -33,14 +34,21 @@ public final class PolicySettings<A extends Annotation> {
     /** The lambdas, by attribute and then by the name that represents the lambda in the annotation. */
     private final Map<String, Map<String, Object>> lambdas;
 
-    private PolicySettings(Class<A> type, Map<String, Object> values, Map<String, Map<String, Object>> lambdas) {
+    private final @Nullable String importedName;
+
+    private PolicySettings(
+            Class<A> type,
+            Map<String, Object> values,
+            Map<String, Map<String, Object>> lambdas,
+            @Nullable String importedName) {
+        this.importedName = importedName;
         this.type = type;
         this.values = values;
         this.lambdas = lambdas;
     }
 
     static <A extends Annotation> PolicySettings<A> of(Class<A> type) {
-        return new PolicySettings<>(type, Map.of(), Map.of());
+        return new PolicySettings<>(type, Map.of(), Map.of(), null);
     }
 
     @SuppressWarnings("unchecked")
@@ -49,7 +57,7 @@ public final class PolicySettings<A extends Annotation> {
         for (Method each : written.annotationType().getDeclaredMethods()) {
             values.put(each.getName(), SyntheticAnnotation.read(each, written));
         }
-        return new PolicySettings<>((Class<A>) written.annotationType(), values, Map.of());
+        return new PolicySettings<>((Class<A>) written.annotationType(), values, Map.of(), null);
     }
 
     /** A fallback for a failed call. */
@@ -140,6 +148,17 @@ public final class PolicySettings<A extends Annotation> {
         return bind(name, named).set(name, named.keySet().toArray(String[]::new));
     }
 
+    /** Selects another library's settings by a name other than the policy's own. */
+    @Internal
+    public PolicySettings<A> importedAs(String name) {
+        return new PolicySettings<>(type, values, lambdas, name);
+    }
+
+    @Nullable
+    String importedName() {
+        return importedName;
+    }
+
     Class<A> type() {
         return type;
     }
@@ -162,13 +181,13 @@ public final class PolicySettings<A extends Annotation> {
     private PolicySettings<A> set(String attribute, Object value) {
         Map<String, Object> more = new LinkedHashMap<>(values);
         more.put(attribute, value);
-        return new PolicySettings<>(type, more, lambdas);
+        return new PolicySettings<>(type, more, lambdas, importedName);
     }
 
     private PolicySettings<A> bind(String attribute, Map<String, Object> named) {
         Map<String, Map<String, Object>> more = new LinkedHashMap<>(lambdas);
         more.put(attribute, named);
-        return new PolicySettings<>(type, values, more);
+        return new PolicySettings<>(type, values, more, importedName);
     }
 
     /** Returns the name of the attribute that a method reference calls. */

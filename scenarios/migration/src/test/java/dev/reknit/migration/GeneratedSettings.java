@@ -1,5 +1,8 @@
 package dev.reknit.migration;
 
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,12 +10,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.Yaml;
 
 /**
  * Random settings of Resilience4j: a YAML file and environment variables, with inheritance, placeholders and each
- * spelling of a key. All periods are so long that the outcomes of calls do not depend on the clock.
+ * spelling of a key. The periods of rate limits and time windows are so long that no test outlasts them.
  */
 final class GeneratedSettings {
     /** The names that annotations use: instances, a configuration, and a name that has no settings. */
@@ -24,6 +28,7 @@ final class GeneratedSettings {
             "java.io.FileNotFoundException",
             "java.lang.IllegalStateException",
             "java.lang.RuntimeException",
+            "java.util.concurrent.TimeoutException",
             "io.github.resilience4j.circuitbreaker.CallNotPermittedException",
             "io.github.resilience4j.ratelimiter.RequestNotPermitted");
 
@@ -31,9 +36,21 @@ final class GeneratedSettings {
 
     private final Random random;
     private final boolean timeBased;
+    private final boolean recovers;
     private final Map<String, Object> modules = new LinkedHashMap<>();
 
+    /** Creates settings under which the outcomes of calls do not depend on the clock. */
     GeneratedSettings(Random random, boolean timeBased) {
+        this(random, timeBased, false);
+    }
+
+    /**
+     * Creates settings.
+     *
+     * @param recovers whether breakers become half-open soon, and slow calls and timeouts are likely
+     */
+    GeneratedSettings(Random random, boolean timeBased, boolean recovers) {
+        this.recovers = recovers;
         this.random = random;
         this.timeBased = timeBased;
         module("retry", this::retry);
@@ -44,7 +61,9 @@ final class GeneratedSettings {
             entry.set("timeout-duration", oneOf(0, "0s"));
         });
         module("bulkhead", entry -> entry.maybe("max-concurrent-calls", 1 + random.nextInt(8)));
-        module("timelimiter", entry -> entry.maybe("timeout-duration", oneOf(2500, "7s", "PT2M")));
+        module(
+                "timelimiter",
+                entry -> entry.maybe("timeout-duration", recovers ? oneOf(150, "2s") : oneOf(2500, "7s", "PT2M")));
     }
 
     String yaml() {
@@ -57,6 +76,8 @@ final class GeneratedSettings {
         entry.maybe("enable-exponential-backoff", random.nextInt(4) > 0);
         entry.maybe("exponential-backoff-multiplier", oneOf(2, 1.5, 3));
         entry.maybe("exponential-max-wait-duration", oneOf(100, "300ms", "1s"));
+        entry.predicate("retry-exception-predicate", OfInput.class);
+        entry.predicate("result-predicate", Busy.class);
         entry.exceptions("retry-exceptions");
         entry.exceptions("ignore-exceptions");
     }
@@ -64,7 +85,17 @@ final class GeneratedSettings {
     private void breaker(Entry entry) {
         entry.maybe("failure-rate-threshold", oneOf(10, 25, 30, 33.3, 50, 60, 70, 100));
         entry.maybe("minimum-number-of-calls", 1 + random.nextInt(20));
-        entry.set("wait-duration-in-open-state", oneOf("1000h", "50d"));
+        if (recovers) {
+            entry.maybe("wait-duration-in-open-state", oneOf(1024, "3072ms"));
+            entry.maybe("enable-exponential-backoff", random.nextBoolean());
+            entry.maybe("exponential-backoff-multiplier", 2);
+            entry.maybe("exponential-max-wait-duration-in-open-state", "5s");
+            entry.maybe("permitted-number-of-calls-in-half-open-state", 1 + random.nextInt(12));
+            entry.maybe("slow-call-duration-threshold", oneOf(100, "500ms"));
+            entry.maybe("slow-call-rate-threshold", oneOf(30, 50, 100));
+        } else {
+            entry.set("wait-duration-in-open-state", oneOf("1000h", "50d"));
+        }
         if (timeBased) {
             entry.set("sliding-window-type", oneOf("TIME_BASED", "time-based"));
             entry.set("sliding-window-size", 36_000);
@@ -72,7 +103,10 @@ final class GeneratedSettings {
             entry.maybe("sliding-window-size", 1 + random.nextInt(20));
         }
         entry.exceptions("record-exceptions");
-        // The manual lists ignore-exceptions among the differences.
+        entry.exceptions("ignore-exceptions");
+        entry.predicate("record-failure-predicate", OfInput.class);
+        entry.predicate("ignore-exception-predicate", Missing.class);
+        entry.predicate("record-result-predicate", Busy.class);
     }
 
     private void module(String module, Consumer<Entry> keys) {
@@ -106,6 +140,30 @@ final class GeneratedSettings {
         return choices[random.nextInt(choices.length)];
     }
 
+    /** Accepts I/O errors, also wrapped ones. */
+    public static final class OfInput implements Predicate<Throwable> {
+        @Override
+        public boolean test(Throwable failure) {
+            return failure instanceof IOException || failure instanceof UncheckedIOException;
+        }
+    }
+
+    /** Accepts missing files. */
+    public static final class Missing implements Predicate<Throwable> {
+        @Override
+        public boolean test(Throwable failure) {
+            return failure instanceof FileNotFoundException;
+        }
+    }
+
+    /** Accepts the answer of a busy server. */
+    public static final class Busy implements Predicate<Object> {
+        @Override
+        public boolean test(Object result) {
+            return result.equals("busy");
+        }
+    }
+
     private final class Entry {
         final Map<String, Object> values = new LinkedHashMap<>();
         private final String path;
@@ -117,6 +175,12 @@ final class GeneratedSettings {
         void maybe(String key, Object value) {
             if (random.nextBoolean()) {
                 set(key, value);
+            }
+        }
+
+        void predicate(String key, Class<?> type) {
+            if (random.nextInt(6) == 0) {
+                set(key, type.getName());
             }
         }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each pair of examples in {@code resilience4j.md} behaves alike, except for the differences that the page names. */
+/** Each pair of examples in {@code resilience4j.md} behaves alike. */
 @Tag("integration")
 class Resilience4jTest {
     private static Example peer;
@@ -143,21 +143,17 @@ class Resilience4jTest {
     }
 
     @Test
-    void difference_oneFailedTrialOpensTheBreaker() {
+    void oneFailedTrial_leavesTheBreakerHalfOpen() {
         CircuitBreaker other = peer.bean(CircuitBreakerRegistry.class).circuitBreaker("orders");
         other.transitionToOpenState();
         other.transitionToHalfOpenState();
         Reknit.circuitBreakers().named("orders").forEach(Control::halfOpen);
 
-        List<String> scripts = List.of("i", ".");
-        assertThat(Script.play(peer, "Orders.place", scripts)).containsExactly("1 queued", "1 ok");
-        assertThat(Script.play(reknit, "Orders.place", scripts)).containsExactly("1 queued", "0 queued");
+        assertThat(alike("Orders.place", "i", ".")).containsExactly("1 queued", "1 ok");
     }
 
     @Test
-    void difference_ignoredExceptionIsASuccess() {
-        List<String> scripts = List.of("nninninninninni.".split(""));
-        assertThat(Script.play(peer, "Orders.place", scripts)).last().isEqualTo("0 queued");
-        assertThat(Script.play(reknit, "Orders.place", scripts)).last().isEqualTo("1 ok");
+    void ignoredException_isNotCounted() {
+        assertThat(alike("Orders.place", "nninninninninni.".split(""))).last().isEqualTo("0 queued");
     }
 }

@@ -123,6 +123,8 @@ public record NamedConfiguration(
      * The attributes of {@code @CircuitBreaker}.
      *
      * @param enabled Whether the policy is enabled.
+     * @param trialsByRatio Whether the ratios judge the trials of a half-open breaker, instead of its first failure.
+     * @param ignoreSkipped Whether the exceptions in skip-on are not counted, instead of counting as successes.
      * @param delay How long the breaker stays open; 0 or more.
      * @param delayFactor The multiplier of the open time after each failed trial; 1 or more.
      * @param delayUnit The unit of delay.
@@ -149,6 +151,8 @@ public record NamedConfiguration(
      */
     public record CircuitBreakerKeys(
             Boolean enabled,
+            Boolean trialsByRatio,
+            Boolean ignoreSkipped,
             Duration delay,
             Double delayFactor,
             ChronoUnit delayUnit,

@@ -190,7 +190,7 @@ public final class Breaker implements Viewed {
 
     /** Returns a trial's ticket, {@link #REJECTED}, or {@link CircuitState#ASK} if the state has changed meanwhile. */
     private long tryOut(HalfOpen at, long now) {
-        if (at.hasSlowTrial(now)) {
+        if (at.hasSlowTrials(now)) {
             change(at, at.reopened(now), "a trial is slow");
             return CircuitState.ASK;
         }
@@ -282,14 +282,15 @@ public final class Breaker implements Viewed {
         while (phase instanceof HalfOpen at && at.holds(ticket)) {
             boolean slow = at.isSlow(ticket, now);
             CircuitState next;
-            if (failed || slow) {
+            String reason = at.reasonToOpen(failed, slow);
+            if (reason != null) {
                 next = at.reopened(now);
             } else {
                 next = at.needsOnlyOne()
                         ? Closed.empty(at.settings, numbers.incrementAndGet(), now)
-                        : at.succeeded(ticket);
+                        : at.ended(ticket, failed, slow);
             }
-            if (change(at, next, failed ? "a trial failed" : slow ? "a trial was slow" : "trials succeeded")) {
+            if (change(at, next, reason != null ? reason : "trials succeeded")) {
                 count(failed, slow);
                 return;
             }

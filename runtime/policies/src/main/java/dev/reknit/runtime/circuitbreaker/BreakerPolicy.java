@@ -1,12 +1,9 @@
 package dev.reknit.runtime.circuitbreaker;
 
-import dev.reknit.AllInstancesFailedException;
 import dev.reknit.BreakerScope;
 import dev.reknit.BreakerState;
-import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
-import dev.reknit.RateLimitException;
 import dev.reknit.ResultRejectedException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
@@ -23,10 +20,12 @@ import dev.reknit.runtime.event.Event.SettingsDiffer;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.Interrupts;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.metrics.BreakerMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,7 @@ final class BreakerPolicy implements Policy {
 
     private final int number = Math.max(1, NUMBERS.incrementAndGet() & Integer.MAX_VALUE);
     private final BreakerSettings settings;
-    private final FailureMatcher failures;
+    private final BreakerFailures failures;
     private final String name;
     private final Guarded method;
     private final Site site;
@@ -57,9 +56,9 @@ final class BreakerPolicy implements Policy {
      * @throws IllegalArgumentException if a number is out of range, or the scope needs a key or receiver that the
      *     method lacks
      */
-    BreakerPolicy(CircuitBreaker breaker, PlanContext context) {
-        settings = BreakerSettings.of(breaker);
-        failures = new FailureMatcher(breaker.failOn(), breaker.skipOn());
+    BreakerPolicy(CircuitBreaker breaker, PlanContext context, Map<String, Object> options) {
+        settings = BreakerSettings.of(breaker, Boolean.TRUE.equals(options.get(PolicyOptions.TRIALS_BY_RATIO)));
+        failures = new BreakerFailures(breaker, context.method(), options);
         name = breaker.name();
         method = context.method();
         nests = !method.isIntercepted();
@@ -94,9 +93,10 @@ final class BreakerPolicy implements Policy {
 
     @Override
     public Admission admission() {
-        return breakers instanceof BreakerSelector.One one
+        Admission admission = breakers instanceof BreakerSelector.One one
                 ? new OneAdmission(this, one.breaker())
                 : new ManyAdmission(this);
+        return failures.testsResults() ? new ResultAdmission(admission, failures, method.asynchronous()) : admission;
     }
 
     @Override
@@ -191,14 +191,14 @@ final class BreakerPolicy implements Policy {
                 return Ending.SUCCESS;
             }
             if (isInterruptedByCaller(failure)
-                    && (isNeutral(run) || (isFailure(run) && breaker.excusesInterrupt(ticket)))) {
+                    && (failures.isNeutral(run) || (failures.isFailure(run) && breaker.excusesInterrupt(ticket)))) {
                 return Ending.CANCELLED;
             }
         }
-        if (isNeutral(run)) {
+        if (failures.isNeutral(run)) {
             return Ending.NEUTRAL;
         }
-        boolean failed = isFailure(run);
+        boolean failed = failures.isFailure(run);
         meters.ended(!failed);
         if (failed) {
             remember(breaker, run);
@@ -214,12 +214,6 @@ final class BreakerPolicy implements Policy {
         return nests
                 && (Interrupts.isReportedBy(failure) || Thread.currentThread().isInterrupted())
                 && Deadline.remainingNanos(environment) > 0;
-    }
-
-    private boolean isFailure(Run run) {
-        Throwable failure = run.failure();
-        return (failure == null || run.classification().matches(failures, failure))
-                && run.verdict().failure();
     }
 
     private static void remember(Breaker breaker, Run run) {
@@ -244,36 +238,6 @@ final class BreakerPolicy implements Policy {
                         each -> each instanceof CircuitBreakerOpenException open
                                 && open.state() == BreakerState.HALF_OPEN
                                 && open.breaker().equals(breaker.name()));
-    }
-
-    /**
-     * Returns whether an outcome says nothing about the callee. Always false for an intercepted method, since
-     * MicroProfile specifies that every outcome counts.
-     */
-    private boolean isNeutral(Run run) {
-        Throwable failure = run.failure();
-        return failure != null
-                && !method.isIntercepted()
-                && ((run.wasNotStarted() && !failures.lists(failure.getClass())) || isLocal(run, failure));
-    }
-
-    private boolean isLocal(Run run, Throwable failure) {
-        if (!FailureMatcher.isCausedByPolicy(failure)) {
-            return run.classification().isNeutral(run.self(), null, failure);
-        }
-        if (failure instanceof AllInstancesFailedException all) {
-            return !all.failures().isEmpty() && all.failures().stream().allMatch(each -> isLocal(run, each.failure()));
-        }
-        return !FailureMatcher.isCausedBy(failure, AllInstancesFailedException.class)
-                && (FailureMatcher.hasCause(failure, this::isUncountedRejection)
-                        || run.classification().isNeutral(run.self(), null, failure));
-    }
-
-    private boolean isUncountedRejection(Throwable failure) {
-        boolean rejection = failure instanceof RateLimitException
-                || failure instanceof BulkheadException
-                || failure instanceof CircuitBreakerOpenException;
-        return rejection && !failures.lists(failure.getClass());
     }
 
     /** Records a success on the fast path. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param volume the size of a count-based window
  * @param slowCallNanos 0 if calls are not timed
  * @param windowNanos the length of a time-based window; 0 for a count-based one
+ * @param trialWindow the number of trials to which the ratios apply; 0 if all trials must succeed
  */
 record BreakerSettings(
         long delayNanos,
@@ -26,7 +27,8 @@ record BreakerSettings(
         long trialTimeoutNanos,
         int minimumCalls,
         double delayFactor,
-        long maxDelayNanos) {
+        long maxDelayNanos,
+        int trialWindow) {
     private static final int DEFAULT_GROWTH = 10;
 
     /**
@@ -53,7 +55,8 @@ record BreakerSettings(
                 trialTimeoutNanos,
                 volume,
                 1,
-                delayNanos);
+                delayNanos,
+                0);
     }
 
     /**
@@ -62,12 +65,13 @@ record BreakerSettings(
      * @throws IllegalArgumentException if {@link BreakerNumbers#violations()} finds a number out of range; the message
      *     names all such numbers
      */
-    static BreakerSettings of(CircuitBreaker breaker) {
+    static BreakerSettings of(CircuitBreaker breaker, boolean trialsByRatio) {
         BreakerNumbers numbers = BreakerNumbers.of(breaker);
         List<Violation> violations = new ArrayList<>(numbers.violations());
         violations.addAll(numbers.violations(breaker.minimumCalls(), breaker.delayFactor(), breaker.maxDelay()));
         Violation.refuseAny(violations, "CircuitBreaker", "");
         long delayNanos = Nanos.of(breaker.delay(), breaker.delayUnit());
+        int minimum = breaker.minimumCalls() == 0 ? breaker.requestVolumeThreshold() : breaker.minimumCalls();
         return new BreakerSettings(
                 delayNanos,
                 breaker.requestVolumeThreshold(),
@@ -79,16 +83,31 @@ record BreakerSettings(
                         ? Nanos.of(breaker.windowDuration(), breaker.windowDurationUnit())
                         : 0,
                 Nanos.of(breaker.trialTimeout(), breaker.trialTimeoutUnit()),
-                minimumCalls(breaker),
+                breaker.window() == BreakerWindow.TIME ? minimum : Math.min(minimum, breaker.requestVolumeThreshold()),
                 breaker.delayFactor(),
                 breaker.maxDelay() == 0
                         ? (long) ((double) delayNanos * DEFAULT_GROWTH)
-                        : Nanos.of(breaker.maxDelay(), breaker.delayUnit()));
+                        : Nanos.of(breaker.maxDelay(), breaker.delayUnit()),
+                trialsByRatio ? Math.min(minimum, breaker.successThreshold()) : 0);
     }
 
-    private static int minimumCalls(CircuitBreaker breaker) {
-        int minimum = breaker.minimumCalls() == 0 ? breaker.requestVolumeThreshold() : breaker.minimumCalls();
-        return breaker.window() == BreakerWindow.TIME ? minimum : Math.min(minimum, breaker.requestVolumeThreshold());
+    /** Returns the number of trials whose outcomes the breaker needs to close. */
+    int neededTrials() {
+        return trialWindow == 0 ? successThreshold : trialWindow;
+    }
+
+    /** Returns the reason to open again after a number of trials, or null. */
+    @Nullable
+    String trialsFailed(int trials, int failed, int slow) {
+        if (trialWindow == 0) {
+            return failed > 0 ? "a trial failed" : slow > 0 ? "a trial was slow" : null;
+        }
+        if (PackedCounts.reaches(PackedCounts.of(trials, failed), trialWindow, failureRatio)) {
+            return failed + " of " + trials + " trials failed";
+        }
+        return PackedCounts.reaches(PackedCounts.of(trials, slow), trialWindow, slowCallRatio)
+                ? slow + " of " + trials + " trials were slow"
+                : null;
     }
 
     /** Returns how long the breaker stays open after a number of failed trials in a row. */

@@ -5,6 +5,8 @@ import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
+import dev.reknit.runtime.internal.Internal;
+import java.util.Map;
 
 /**
  * The service that makes circuit breaker policies.
@@ -27,6 +29,12 @@ public final class CircuitBreakerFactory implements PolicyFactory<CircuitBreaker
 
     @Override
     public Policy create(CircuitBreaker annotation, PlanContext context) {
-        return new BreakerPolicy(annotation, context);
+        return create(annotation, context, Map.of());
+    }
+
+    @Internal
+    @Override
+    public Policy create(CircuitBreaker annotation, PlanContext context, Map<String, Object> options) {
+        return new BreakerPolicy(annotation, context, options);
     }
 }

@@ -214,7 +214,7 @@ abstract sealed class CircuitState {
 
     /** Rejects calls until the delay is over. */
     static final class Open extends CircuitState {
-        /** The trials that have failed since the breaker was last closed. */
+        /** How often trials have reopened the breaker since it was last closed. */
         private final int failedTrials;
 
         Open(BreakerSettings settings, long since, int failedTrials) {
@@ -240,11 +240,31 @@ abstract sealed class CircuitState {
     /** Admits a limited number of trial calls, whose outcomes decide whether the breaker closes. */
     static final class HalfOpen extends CircuitState {
         private final int failedTrials;
-        private final int successes;
+        private final Outcomes outcomes;
         private final List<Trial> trials;
 
         /** The trials that their callers have cancelled or interrupted. */
         private final int cancelled;
+
+        /** The numbers of the trials that have ended. */
+        private record Outcomes(int all, int failed, int slow) {
+            Outcomes plus(boolean hasFailed, boolean wasSlow) {
+                return new Outcomes(all + 1, hasFailed ? failed + 1 : failed, wasSlow ? slow + 1 : slow);
+            }
+
+            /** Returns the outcomes that remain under other settings, which need at least one more trial. */
+            Outcomes under(BreakerSettings other) {
+                int kept = Math.min(all, other.neededTrials() - 1);
+                return failed + slow == 0 || (kept == all && other.trialWindow() > 0)
+                        ? new Outcomes(kept, failed, slow)
+                        : new Outcomes(0, 0, 0);
+            }
+
+            @Nullable
+            String reasonToOpen(BreakerSettings settings) {
+                return settings.trialsFailed(all, failed, slow);
+            }
+        }
 
         /** A call that is on trial. */
         private static final class Trial {
@@ -263,7 +283,7 @@ abstract sealed class CircuitState {
         }
 
         HalfOpen(BreakerSettings settings, long since, int failedTrials) {
-            this(settings, since, failedTrials, 0, 0, List.of());
+            this(settings, since, failedTrials, 0, new Outcomes(0, 0, 0), List.of());
         }
 
         private HalfOpen(
@@ -271,19 +291,18 @@ abstract sealed class CircuitState {
                 long since,
                 int failedTrials,
                 int cancelled,
-                int successes,
+                Outcomes outcomes,
                 List<Trial> trials) {
             super(ASK, NOT_QUIET, BreakerState.HALF_OPEN, settings, since);
             this.failedTrials = failedTrials;
             this.cancelled = cancelled;
-            this.successes = successes;
+            this.outcomes = outcomes;
             this.trials = trials;
         }
 
         @Override
         CircuitState with(BreakerSettings other, long generation, long now) {
-            return new HalfOpen(
-                    other, since, failedTrials, cancelled, Math.min(successes, other.successThreshold() - 1), trials);
+            return new HalfOpen(other, since, failedTrials, cancelled, outcomes.under(other), trials);
         }
 
         Open reopened(long now) {
@@ -294,9 +313,19 @@ abstract sealed class CircuitState {
             return trials.stream().anyMatch(each -> each.ticket == ticket);
         }
 
-        /** Returns whether a running trial has already become slow. */
-        boolean hasSlowTrial(long now) {
-            return trials.stream().anyMatch(each -> settings.isSlow(now - each.began));
+        /** Returns whether the running trials that have already become slow are enough to open the breaker. */
+        boolean hasSlowTrials(long now) {
+            Outcomes expected = outcomes;
+            for (Trial each : trials) {
+                expected = settings.isSlow(now - each.began) ? expected.plus(false, true) : expected;
+            }
+            return expected.reasonToOpen(settings) != null;
+        }
+
+        /** Returns the reason to open after one more outcome, or null. */
+        @Nullable
+        String reasonToOpen(boolean failed, boolean slow) {
+            return outcomes.plus(failed, slow).reasonToOpen(settings);
         }
 
         boolean isSlow(long ticket, long now) {
@@ -309,7 +338,7 @@ abstract sealed class CircuitState {
             List<Trial> live = trials.stream()
                     .filter(each -> now - each.began < settings.trialTimeoutNanos())
                     .toList();
-            if (successes + live.size() >= settings.successThreshold()) {
+            if (outcomes.all + live.size() >= settings.successThreshold()) {
                 live.forEach(each -> each.contended = true);
                 return null;
             }
@@ -319,25 +348,25 @@ abstract sealed class CircuitState {
                     since,
                     failedTrials,
                     cancelled,
-                    successes,
+                    outcomes,
                     Stream.concat(live.stream(), Stream.of(added)).toList());
         }
 
-        /** Returns whether one more success closes the breaker. */
+        /** Returns whether one more outcome closes the breaker, unless it opens it. */
         boolean needsOnlyOne() {
-            return successes + 1 >= settings.successThreshold();
+            return outcomes.all + 1 >= settings.neededTrials();
         }
 
-        HalfOpen succeeded(long ticket) {
-            return without(ticket, cancelled, successes + 1);
+        HalfOpen ended(long ticket, boolean failed, boolean slow) {
+            return without(ticket, cancelled, outcomes.plus(failed, slow));
         }
 
         HalfOpen forgotten(long ticket) {
-            return without(ticket, cancelled, successes);
+            return without(ticket, cancelled, outcomes);
         }
 
         HalfOpen cancelled(long ticket) {
-            return without(ticket, cancelled + 1, successes);
+            return without(ticket, cancelled + 1, outcomes);
         }
 
         /** Returns whether trials have stayed without an outcome for longer than the delay, or for a whole window. */
@@ -372,13 +401,13 @@ abstract sealed class CircuitState {
             return false;
         }
 
-        private HalfOpen without(long ticket, int nowCancelled, int nowSucceeded) {
+        private HalfOpen without(long ticket, int nowCancelled, Outcomes nowEnded) {
             return new HalfOpen(
                     settings,
                     since,
                     failedTrials,
                     nowCancelled,
-                    nowSucceeded,
+                    nowEnded,
                     trials.stream().filter(each -> each.ticket != ticket).toList());
         }
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.config;
 
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.internal.MaxAttempts;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * @param method the name of a method
  * @param parameters its parameter types with their parentheses
  * @param policy the simple name of an annotation
- * @param attribute an attribute of the annotation, or {@link #ENABLED} or {@link #ORDER}
+ * @param attribute an attribute or option of the policy, or {@link #ENABLED} or {@link #ORDER}
  * @hidden Internal; not part of the API.
  */
 public record Key(String type, String method, String parameters, String policy, String attribute) {
@@ -80,6 +81,12 @@ public record Key(String type, String method, String parameters, String policy, 
         }
         String[] parts = MaxAttempts.asRetries(text).split("/", -1);
         boolean named = text.startsWith(Defaults.CONFIGS) || text.startsWith(Compatibility.IMPORTED);
+        if (text.startsWith(Compatibility.IMPORTED)
+                && parts.length == 5
+                && PolicyOptions.of(parts[3]).stream()
+                        .anyMatch(each -> each.name().equals(last(text)))) {
+            return of("", "", parts[3], last(text));
+        }
         if (named || text.startsWith(Defaults.PREFIX)) {
             return ofDefaults(parts, named, policies);
         }
@@ -171,8 +178,12 @@ public record Key(String type, String method, String parameters, String policy, 
                 || Policies.attribute(annotation, attribute).isPresent()) {
             return attribute;
         }
+        List<String> flags = PolicyOptions.flags(policy);
+        if (flags.contains(attribute)) {
+            return attribute;
+        }
         List<String> known = Stream.concat(
-                        Stream.of(ENABLED),
+                        Stream.concat(Stream.of(ENABLED), flags.stream()),
                         Stream.of(annotation.getDeclaredMethods()).map(Method::getName))
                 .sorted()
                 .toList();

@@ -3,6 +3,10 @@ package dev.reknit.runtime.config;
 import dev.reknit.TimeoutException;
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.internal.ForeignFailures;
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.PolicyOptions;
+import dev.reknit.runtime.internal.PolicyOptions.Kind;
+import dev.reknit.runtime.internal.PolicyOptions.Option;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
@@ -46,6 +50,9 @@ public final class Overrides {
 
     /** Where attributes were set, by policy and attribute. */
     private final Map<String, Setting> origins = new HashMap<>();
+
+    /** The names of the imported settings of the policies that do not select them by their own name. */
+    private final Map<String, String> importedNames = new HashMap<>();
 
     private final List<Applied> applied = new ArrayList<>();
     private boolean changesLists;
@@ -170,6 +177,59 @@ public final class Overrides {
         return withDefaults(overridden, defaults);
     }
 
+    /**
+     * Returns the values of the {@link PolicyOptions} that are set for an annotation, by name. The parameters are those
+     * of {@link #apply}.
+     *
+     * @throws SettingException if a value cannot be parsed
+     */
+    @Internal
+    public Map<String, Object> options(Annotation written, boolean onMethod, Supplier<Set<String>> explicit) {
+        String policy = written.annotationType().getSimpleName();
+        Compatibility library = settings.isEmpty() ? null : library();
+        if (library == null && !mayMention(policy)) {
+            return Map.of();
+        }
+        String instance = library == null ? "" : instance(written);
+        String selected = configuration.isEmpty() ? instance : configuration;
+        Map<String, Object> values = new HashMap<>();
+        for (Option each : PolicyOptions.of(policy)) {
+            Setting found = each.kind() == Kind.FLAG ? own(policy, each.name(), onMethod, selected) : null;
+            if (found == null
+                    && library != null
+                    && !explicit.get().contains(each.attribute())
+                    && own(policy, each.attribute(), onMethod, selected) == null) {
+                found = imported(library, policy, instance).apply(policy + "/" + each.name());
+            }
+            if (found != null) {
+                used.add(found);
+                origins.put(policy + '/' + each.name(), found);
+                values.put(
+                        each.name(),
+                        each.kind() == Kind.IMPORTED_TEST
+                                ? ImportedPredicate.parse(found, this::load)
+                                : Values.flag(found));
+            }
+        }
+        return values;
+    }
+
+    /** Returns the setting of an attribute or option among Reknit's own keys; null if there is none. */
+    private @Nullable Setting own(String policy, String name, boolean onMethod, String selected) {
+        List<String> keys = new ArrayList<>(target.keys(policy, name, !onMethod));
+        if (!selected.isEmpty()) {
+            keys.add(Defaults.CONFIGS + selected + "/" + policy + "/" + name);
+        }
+        keys.add(Defaults.PREFIX + policy + "/" + name);
+        return settings.find(keys);
+    }
+
+    /** Makes a policy take the imported settings of another name than its own. Call it before {@link #apply}. */
+    @Internal
+    public void importAs(String policy, String name) {
+        importedNames.put(policy, name);
+    }
+
     private record Lookup(Settings settings) implements Function<String, @Nullable Setting> {
         @Override
         public @Nullable Setting apply(String key) {
@@ -220,7 +280,8 @@ public final class Overrides {
         return name.isEmpty() ? configuration : name;
     }
 
-    private Function<String, @Nullable Setting> imported(Compatibility library, String policy, String instance) {
+    private Function<String, @Nullable Setting> imported(Compatibility library, String policy, String name) {
+        String instance = importedNames.getOrDefault(policy, name);
         // The settings of an instance include those that it inherits.
         boolean known =
                 !instance.isEmpty() && settings.hasPrefix(Compatibility.IMPORTED + instance + "/" + policy + "/");
@@ -428,6 +489,12 @@ public final class Overrides {
                     ? setting.origin()
                     : Objects.deepEquals(value, each.getDefaultValue()) ? "default" : "code";
             values.add(new PolicyView.Value(each.getName(), text(value), from));
+        }
+        for (Option each : origins.isEmpty() ? List.<Option>of() : PolicyOptions.of(policy)) {
+            Setting setting = origins.get(policy + '/' + each.name());
+            if (setting != null) {
+                values.add(new PolicyView.Value(each.name(), setting.value(), setting.origin()));
+            }
         }
         values.sort(Comparator.comparing(PolicyView.Value::attribute));
         return new PolicyView(policy, values);

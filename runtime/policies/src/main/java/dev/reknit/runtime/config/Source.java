@@ -1,5 +1,6 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -139,6 +140,7 @@ interface Source {
             for (Method each : policies.named(policy).orElseThrow().getDeclaredMethods()) {
                 names.add(each.getName().toUpperCase(Locale.ROOT));
             }
+            PolicyOptions.flags(policy).forEach(each -> names.add(each.toUpperCase(Locale.ROOT)));
             return names;
         }
 

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.runtime.internal.Compatibility;
+import dev.reknit.runtime.internal.PolicyOptions;
 import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,19 @@ public final class Validity {
             throw new SettingException(setting, String.valueOf(withoutEffect.getMessage()));
         }
         switch (key.attribute()) {
-            case Key.ENABLED, Key.NON_FALLBACK -> Values.flag(setting);
+            case Key.ENABLED,
+                    Key.NON_FALLBACK,
+                    PolicyOptions.TRIALS_BY_RATIO,
+                    PolicyOptions.IGNORE_SKIPPED,
+                    PolicyOptions.COUNT_REJECTIONS -> Values.flag(setting);
             case Key.ORDER -> Orders.parse(setting, policies);
             case Key.POLL -> pollNanos(setting);
             case Compatibility.KEY -> compatibility(setting);
-            case Key.STORE, Key.CONFIGURATION -> {}
+            case Key.STORE,
+                    Key.CONFIGURATION,
+                    PolicyOptions.FAILURE_TEST,
+                    PolicyOptions.IGNORE_TEST,
+                    PolicyOptions.RESULT_TEST -> {}
             default -> {
                 Method attribute = policies.attribute(key).orElseThrow();
                 Values.parse(setting, attribute, unit -> ChronoUnit.NANOS, (name, bound) -> name);

@@ -22,11 +22,8 @@ public enum Compatibility {
     /** Under {@link #IMPORTED}, stands for every name that has no settings for a policy. */
     public static final String ANY_NAME = "*";
 
-    /** The rejections that a circuit breaker counts only if they are listed. Resilience4j counts them as failures. */
-    public static final String REJECTIONS =
-            "dev.reknit.BulkheadException,dev.reknit.CircuitBreakerOpenException,dev.reknit.RateLimitException";
-
-    private static final String NO_LIMIT = "3650d";
+    /** A duration that stands for no limit. */
+    public static final String NO_LIMIT = "3650d";
 
     private static final Map<String, String> OF_RESILIENCE4J = Map.ofEntries(
             Map.entry("Retry/maxRetries", "2"),
@@ -41,7 +38,9 @@ public enum Compatibility {
             Map.entry("CircuitBreaker/delay", "60s"),
             Map.entry("CircuitBreaker/maxDelay", NO_LIMIT),
             Map.entry("CircuitBreaker/successThreshold", "10"),
-            Map.entry("CircuitBreaker/failOn", "java.lang.Throwable," + REJECTIONS),
+            Map.entry("CircuitBreaker/" + PolicyOptions.TRIALS_BY_RATIO, "true"),
+            Map.entry("CircuitBreaker/" + PolicyOptions.IGNORE_SKIPPED, "true"),
+            Map.entry("CircuitBreaker/" + PolicyOptions.COUNT_REJECTIONS, "true"),
             Map.entry("RateLimit/value", "50"),
             Map.entry("RateLimit/window", "500ns"),
             Map.entry("RateLimit/maxWait", "5s"),

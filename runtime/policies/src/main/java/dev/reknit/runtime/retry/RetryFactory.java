@@ -5,6 +5,7 @@ import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
+import java.util.Map;
 
 /** Creates retry policies. */
 public final class RetryFactory implements PolicyFactory<Retry> {
@@ -23,6 +24,11 @@ public final class RetryFactory implements PolicyFactory<Retry> {
 
     @Override
     public Policy create(Retry annotation, PlanContext context) {
-        return new RetryPolicy(annotation, context);
+        return create(annotation, context, Map.of());
+    }
+
+    @Override
+    public Policy create(Retry annotation, PlanContext context, Map<String, Object> options) {
+        return new RetryPolicy(annotation, context, options);
     }
 }

@@ -16,11 +16,14 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.budget.BudgetNumbers;
 import dev.reknit.runtime.budget.BudgetShare;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RetryMeters;
 import dev.reknit.runtime.time.Nanos;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The policy of {@link Retry}; {@link RetryLayer} decides for each call. Immutable. */
@@ -31,6 +34,8 @@ final class RetryPolicy implements Policy {
     private final RetrySettings settings;
     private final BackoffDelays waits;
     private final FailureMatcher matcher;
+    private final @Nullable Predicate<Object> failureTest;
+    private final @Nullable Predicate<Object> ignoreTest;
     private final @Nullable ResultTest again;
     private final @Nullable BudgetShare budget;
     private final String budgetName;
@@ -45,7 +50,8 @@ final class RetryPolicy implements Policy {
     /** Identifies a class-level annotation by its values, for {@link GivenUp}. */
     private final int annotationHash;
 
-    RetryPolicy(Retry retry, PlanContext context) {
+    @SuppressWarnings("unchecked") // The names of the options determine their types.
+    RetryPolicy(Retry retry, PlanContext context, Map<String, Object> options) {
         environment = context.environment();
         intercepted = context.method().isIntercepted();
         ofClass = !context.method().isOfMethod(Retry.class);
@@ -61,7 +67,17 @@ final class RetryPolicy implements Policy {
         meters = new RetryMeters(context.meters());
         waits = new BackoffDelays(settings);
         matcher = new FailureMatcher(retry.retryOn(), retry.abortOn());
-        again = retry.on().isEmpty() ? null : context.method().resultTest("Retry.on", retry.on());
+        failureTest = (Predicate<Object>) options.get(PolicyOptions.FAILURE_TEST);
+        ignoreTest = (Predicate<Object>) options.get(PolicyOptions.IGNORE_TEST);
+        again = retry.on().isEmpty()
+                ? imported((Predicate<@Nullable Object>) options.get(PolicyOptions.RESULT_TEST), context)
+                : context.method().resultTest("Retry.on", retry.on());
+    }
+
+    /** Adapts the predicate of another library, which saw a null result, but not an empty publisher. */
+    private static @Nullable ResultTest imported(@Nullable Predicate<@Nullable Object> test, PlanContext context) {
+        boolean seesNull = context.method().deferred() == null;
+        return test == null ? null : (self, result) -> (result != null || seesNull) && test.test(result);
     }
 
     @Override
@@ -159,6 +175,8 @@ final class RetryPolicy implements Policy {
             return run.verdict().repeat() != Repeat.NEVER || (again != null && again.test(run.self(), run.value()));
         }
         return run.classification().matches(matcher, failure)
+                && (failureTest == null || run.classification().matches(failureTest, failure))
+                && (ignoreTest == null || !run.classification().matches(ignoreTest, failure))
                 && run.verdict().repeat() != Repeat.NEVER
                 && !(FailureMatcher.isCausedByPolicy(failure)
                         && FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class))

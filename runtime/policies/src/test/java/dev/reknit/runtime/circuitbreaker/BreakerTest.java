@@ -41,6 +41,20 @@ class BreakerTest {
     }
 
     @Test
+    void trialsByRatio_hangingTrialsOpenTheBreakerOnceThereAreEnough() {
+        Breaker breaker = breaker(new BreakerSettings(1_000, 4, 0.5, 3, 10_000, 0.6, 0, 1_000_000, 4, 1, 1_000, 3));
+        breaker.halfOpenNow(clock);
+        call(breaker, false);
+        assertThat(breaker.enter(clock)).isPositive();
+        clock.pass(20_000);
+        assertThat(breaker.enter(clock)).as("one of three is slow").isPositive();
+        clock.pass(20_000);
+
+        assertThat(breaker.enter(clock)).isEqualTo(Breaker.REJECTED);
+        assertThat(breaker.state()).isEqualTo(BreakerState.OPEN);
+    }
+
+    @Test
     void otherWindow_beginsEmptyAndForgetsCallsThatAreGoingOn() {
         Breaker breaker = breaker(FOUR);
         call(breaker, true);

@@ -1,0 +1,96 @@
+package dev.reknit.runtime.circuitbreaker;
+
+import dev.reknit.AllInstancesFailedException;
+import dev.reknit.BulkheadException;
+import dev.reknit.CircuitBreaker;
+import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.RateLimitException;
+import dev.reknit.runtime.DeferredResult;
+import dev.reknit.runtime.FailureMatcher;
+import dev.reknit.runtime.Guarded;
+import dev.reknit.runtime.Run;
+import dev.reknit.runtime.internal.PolicyOptions;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which outcomes of one method its breaker counts as failures, and which it does not count. Immutable. */
+final class BreakerFailures {
+    private final FailureMatcher lists;
+    private final boolean ignoresSkipped;
+    private final boolean countsRejections;
+    private final @Nullable Predicate<Object> failureTest;
+    private final @Nullable Predicate<Object> ignoreTest;
+    private final @Nullable Predicate<Object> resultTest;
+
+    @SuppressWarnings("unchecked") // The names of the options determine their types.
+    BreakerFailures(CircuitBreaker breaker, Guarded method, Map<String, Object> options) {
+        lists = new FailureMatcher(breaker.failOn(), breaker.skipOn());
+        ignoresSkipped = Boolean.TRUE.equals(options.get(PolicyOptions.IGNORE_SKIPPED));
+        countsRejections = Boolean.TRUE.equals(options.get(PolicyOptions.COUNT_REJECTIONS));
+        failureTest = (Predicate<Object>) options.get(PolicyOptions.FAILURE_TEST);
+        ignoreTest = (Predicate<Object>) options.get(PolicyOptions.IGNORE_TEST);
+        // The elements of a stream are not its result.
+        DeferredResult<?> deferred = method.deferred();
+        resultTest = deferred == null || deferred.givesOneValue()
+                ? (Predicate<Object>) options.get(PolicyOptions.RESULT_TEST)
+                : null;
+    }
+
+    boolean isFailure(Run run) {
+        Throwable failure = run.failure();
+        if (failure == null) {
+            return run.verdict().failure() || isFailedResult(run.value());
+        }
+        return run.classification().matches(lists, failure)
+                && (failureTest == null || run.classification().matches(failureTest, failure))
+                && run.verdict().failure();
+    }
+
+    boolean testsResults() {
+        return resultTest != null;
+    }
+
+    boolean isFailedResult(@Nullable Object result) {
+        return resultTest != null && result != null && resultTest.test(result);
+    }
+
+    /**
+     * Returns whether an outcome says nothing about the callee. Always false for an intercepted method, since
+     * MicroProfile specifies that every outcome counts.
+     */
+    boolean isNeutral(Run run) {
+        Throwable failure = run.failure();
+        return failure != null
+                && !run.method().isIntercepted()
+                && (isIgnored(run, failure) || (run.wasNotStarted() && !isCounted(failure)) || isLocal(run, failure));
+    }
+
+    private boolean isIgnored(Run run, Throwable failure) {
+        return (ignoresSkipped && run.classification().excludes(lists, failure))
+                || (ignoreTest != null && run.classification().matches(ignoreTest, failure));
+    }
+
+    private boolean isLocal(Run run, Throwable failure) {
+        if (!FailureMatcher.isCausedByPolicy(failure)) {
+            return run.classification().isNeutral(run.self(), null, failure);
+        }
+        if (failure instanceof AllInstancesFailedException all) {
+            return !all.failures().isEmpty() && all.failures().stream().allMatch(each -> isLocal(run, each.failure()));
+        }
+        return !FailureMatcher.isCausedBy(failure, AllInstancesFailedException.class)
+                && (FailureMatcher.hasCause(failure, each -> isRejection(each) && !isCounted(each))
+                        || run.classification().isNeutral(run.self(), null, failure));
+    }
+
+    /** Returns whether a failure counts although its attempt has not reached the callee. */
+    private boolean isCounted(Throwable failure) {
+        return lists.lists(failure.getClass()) || (countsRejections && isRejection(failure));
+    }
+
+    private static boolean isRejection(Throwable failure) {
+        return failure instanceof RateLimitException
+                || failure instanceof BulkheadException
+                || failure instanceof CircuitBreakerOpenException;
+    }
+}

@@ -1,0 +1,73 @@
+package dev.reknit.runtime.internal;
+
+import java.util.List;
+
+/**
+ * The settings of a policy that its annotation does not have. A flag has the same keys as an attribute. The other
+ * options exist only for the settings of another library, under {@link Compatibility#IMPORTED}.
+ */
+public final class PolicyOptions {
+    /** Whether a half-open breaker judges its trials by its ratios, instead of requiring that all succeed. */
+    public static final String TRIALS_BY_RATIO = "trialsByRatio";
+
+    /** Whether an exception in a breaker's {@code skipOn} is no outcome, instead of a success. */
+    public static final String IGNORE_SKIPPED = "ignoreSkipped";
+
+    /** Whether a breaker treats the rejections of other policies like any exception. */
+    public static final String COUNT_REJECTIONS = "countRejections";
+
+    /** Narrows {@code retryOn} or {@code failOn} to the exceptions that it accepts. */
+    public static final String FAILURE_TEST = "failureTest";
+
+    /** Accepts the exceptions that are not retried, or that a breaker does not count. */
+    public static final String IGNORE_TEST = "ignoreTest";
+
+    /** Accepts the results that are retried, or that a breaker counts as failures. */
+    public static final String RESULT_TEST = "resultTest";
+
+    private static final List<Option> OF_BREAKER = List.of(
+            new Option(TRIALS_BY_RATIO, Kind.FLAG, "successThreshold"),
+            new Option(IGNORE_SKIPPED, Kind.FLAG, "skipOn"),
+            new Option(COUNT_REJECTIONS, Kind.IMPORTED_FLAG, "failOn"),
+            new Option(FAILURE_TEST, Kind.IMPORTED_TEST, "failOn"),
+            new Option(IGNORE_TEST, Kind.IMPORTED_TEST, "skipOn"),
+            new Option(RESULT_TEST, Kind.IMPORTED_TEST, ""));
+
+    private static final List<Option> OF_RETRY = List.of(
+            new Option(FAILURE_TEST, Kind.IMPORTED_TEST, "retryOn"),
+            new Option(IGNORE_TEST, Kind.IMPORTED_TEST, "abortOn"),
+            new Option(RESULT_TEST, Kind.IMPORTED_TEST, "on"));
+
+    /** The type of an option's value, and who may set it. */
+    public enum Kind {
+        /** A {@link Boolean} that users set. */
+        FLAG,
+        /** A {@link Boolean}. */
+        IMPORTED_FLAG,
+        /** A {@link java.util.function.Predicate}, written as a list of predicate and exception classes. */
+        IMPORTED_TEST
+    }
+
+    /**
+     * An option.
+     *
+     * @param attribute the attribute whose meaning it changes; empty for none. If the annotation or one of Reknit's own
+     *     keys sets that attribute, an imported value of the option does not apply
+     */
+    public record Option(String name, Kind kind, String attribute) {}
+
+    private PolicyOptions() {}
+
+    /** Returns the options of a policy, given by the simple name of its annotation. */
+    public static List<Option> of(String policy) {
+        return policy.equals("CircuitBreaker") ? OF_BREAKER : policy.equals("Retry") ? OF_RETRY : List.of();
+    }
+
+    /** Returns the names of the options that users set. */
+    public static List<String> flags(String policy) {
+        return of(policy).stream()
+                .filter(each -> each.kind() == Kind.FLAG)
+                .map(Option::name)
+                .toList();
+    }
+}
