@@ -163,10 +163,10 @@ class KnownDifferencesTest {
                 "TimeoutException BulkheadException",
                 "TimeoutException TimeoutException",
                 example -> {
-String first = outcome(example.start("Calls.held", slow));
-time.advance(Duration.ofSeconds(11));
-return first + " " + outcome(example.start("Calls.held", slow));
-});
+                    String first = outcome(example.start("Calls.held", slow));
+                    time.advance(Duration.ofSeconds(11));
+                    return first + " " + outcome(example.start("Calls.held", slow));
+                });
         row(
                 "a fallback or `catch` for `RuntimeException`",
                 "TimeoutException",
