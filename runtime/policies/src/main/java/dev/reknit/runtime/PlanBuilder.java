@@ -215,7 +215,10 @@ final class PlanBuilder {
             return null;
         }
         String name = factory.annotation().getSimpleName();
-        String imported = method instanceof GuardedLambda lambda ? lambda.importedName(factory.annotation()) : null;
+        // The first test keeps the class of guards from being loaded for a woven method.
+        String imported = !(method instanceof GuardedMethod) && method instanceof GuardedLambda lambda
+                ? lambda.importedName(factory.annotation())
+                : null;
         if (configured != null && imported != null) {
             configured.importAs(name, imported);
         }

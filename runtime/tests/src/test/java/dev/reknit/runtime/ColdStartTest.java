@@ -57,7 +57,7 @@ class ColdStartTest {
             circuitbreaker.CircuitState$HalfOpen circuitbreaker.CircuitState$Open circuitbreaker.OneAdmission
             circuitbreaker.PackedCounts circuitbreaker.RingWindow circuitbreaker.StateChangePublisher
             circuitbreaker.Ticket circuitbreaker.TimeWindow circuitbreaker.Window config.SettingException
-            input.ReadOnce internal.AdmissionStack
+            circuitbreaker.BreakerFailures input.ReadOnce internal.AdmissionStack
             internal.IncompleteRuntimeException internal.LazyBean metrics.BreakerMeters metrics.Counter
             metrics.Instrument metrics.InvocationMeters metrics.MeterSet metrics.RetryMeters metrics.RetryMeters$End
             retry.BackoffDelays retry.RetryFactory retry.RetryNumbers retry.RetryPolicy retry.RetrySettings
@@ -79,6 +79,7 @@ class ColdStartTest {
     private static final String SETTINGS = SOURCES + """
             IdlePolicies config.Amount config.Durations config.Key config.Overrides$Attributes config.PropertiesFile
             config.Setting config.SyntheticAnnotation config.Texts config.Texts$Text config.Values ~InUnit
+            internal.PolicyOptions internal.PolicyOptions$Kind internal.PolicyOptions$Option
             """;
 
     /** In addition, for a failed attempt and its log lines. */
