@@ -93,6 +93,7 @@
         <picocli.version>4.7.7</picocli.version>
         <postgresql.version>42.7.15</postgresql.version>
         <h2.version>2.3.232</h2.version>
+        <rewrite.version>8.89.0</rewrite.version>
         <spring-boot.version>4.2.0</spring-boot.version>
         <jackson.version>2.22.4</jackson.version>
 

@@ -12,10 +12,6 @@
     <name>Reknit: scenarios, the migration pages</name>
     <description>Runs the examples of the migration pages with Reknit and with the other library, and compares them.</description>
 
-    <properties>
-        <rewrite.version>8.89.0</rewrite.version>
-    </properties>
-
     <dependencyManagement>
         <dependencies>
             <dependency>
@@ -100,6 +96,9 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <dependenciesToScan combine.self="override"/>
+                    <systemPropertyVariables>
+                        <reknit.test.version>${project.version}</reknit.test.version>
+                    </systemPropertyVariables>
                 </configuration>
             </plugin>
         </plugins>

@@ -9,8 +9,9 @@
 # its method, as in @Retry⟦fetch⟧, or with the keyword of its type, as in @Retry⟦class⟧. Annotations of
 # other advice have other brackets, as in @Cacheable⟪fetch⟫.
 #
-# A step that is not sure leaves code that does not compile: an attribute that Reknit lacks, or an annotation that does
-# not exist. The manual lists them.
+# A step that is not sure leaves code that does not compile: an annotation that does not exist, such as
+# @ReviewCallOnThis⟨⟩. Finish replaces the brackets with its text in ReviewMark. The marks that need types are set earlier,
+# by MarkDifferences.
 ---
 type: specs.openrewrite.org/v1beta/recipe
 name: dev.reknit.internal.Prepare
@@ -58,7 +59,7 @@ recipeList:
             .* (?: (?: [=(,;{}!?:+\-*/&|)<%^\[] | [-\s]> | \b(?:return|else|throw|yield|assert|do)\s | //[^\n]*+\n
                      | \bthis\s*\. ) \s*+ (?:\3|\4) \s*\(
                  | \bthis\s*::\s* (?:\3|\4) \b ) )
-      replace: $1@ReviewCallOnThis$1$2
+      replace: $1@ReviewCallOnThis⟨⟩$1$2
   # Caching, exception translation and validation ran inside the policies, and would now run around them.
   - org.openrewrite.text.FindAndReplace:
       regex: true
@@ -67,7 +68,7 @@ recipeList:
         (?xs) (\R?[\x20\t]*) (@ [\w.]++ (?<!Recover) ⟦(\w++)⟧)
         (?! [^;]*? (?<!Recover) ⟦\3⟧ )
         (?= .* ⟪(?:class|interface)⟫ | .* (?<!Validated) ⟪\3⟫ | (?<=⟦class⟧|⟦interface⟧) .* (?<!Validated) ⟪ )
-      replace: $1@ReviewOtherAdvice$1$2
+      replace: $1@ReviewOtherAdvice⟨⟩$1$2
 ---
 type: specs.openrewrite.org/v1beta/recipe
 name: dev.reknit.internal.Finish
@@ -108,3 +109,4 @@ recipeList:
         (?xsm) \A (?=.*?(\R)) (?=.*@Idempotent\b) (?!.*import\ dev\.reknit\.Idempotent;)
         (.*? ^(?=import\ dev\.reknit\.[A-Z]) (?:import\ dev\.reknit\.[A-H]\w*;\R)*+)
       replace: $2import dev.reknit.Idempotent;$1
+  - dev.reknit.spring.internal.rewrite.ExplainMarks

@@ -4,25 +4,15 @@ type: specs.openrewrite.org/v1beta/recipe
 name: dev.reknit.FromResilience4j
 displayName: Migrate from Resilience4j to Reknit
 description: >-
-  Translates the annotations and exceptions, turns on the reading of `resilience4j.*`, and removes the dependencies.
-  Code that needs a decision no longer compiles.
+  Translates the annotations and exceptions, turns on the reading of `resilience4j.*`, and replaces the dependencies with
+  Reknit's starter, extensions and plugin. Code that needs a decision is marked, and no longer compiles.
 recipeList:
+  - dev.reknit.spring.internal.rewrite.MarkDifferences:
+      library: RESILIENCE4J
   - dev.reknit.internal.Resilience4jAnnotations
   - dev.reknit.internal.Resilience4jExceptions
-  - dev.reknit.internal.Resilience4jTimeouts
-  - org.openrewrite.text.CreateTextFile:
-      relativeFileName: src/main/resources/reknit.properties
-      overwriteExisting: false
-      fileContents: |
-        # Reads resilience4j.* from Spring's settings, with Resilience4j's defaults.
-        reknit/compatibility = resilience4j
-  # Code that still used a registry would compile, but control nothing.
-  - org.openrewrite.maven.RemoveDependency:
-      groupId: io.github.resilience4j
-      artifactId: "*"
-  - org.openrewrite.maven.RemoveDependency:
-      groupId: org.springframework.cloud
-      artifactId: spring-cloud-starter-circuitbreaker-*resilience4j
+  - dev.reknit.spring.internal.rewrite.MigrateBuild:
+      library: RESILIENCE4J
 ---
 type: specs.openrewrite.org/v1beta/recipe
 name: dev.reknit.internal.Resilience4jExceptions
@@ -82,14 +72,14 @@ recipeList:
       caseSensitive: true
       find: |-
         (?x) (\R?[\x20\t]*) (@[\w.]++⟦\w++⟧ \s*\( [^()]*? \bname\s*=\s* "(?:\#|@|\$\{))
-      replace: '$1@ReviewNameExpression$1$2'
+      replace: '$1@ReviewNameExpression⟨⟩$1$2'
   # Spring Retry's attempts ran inside Resilience4j's policies, and would now run around them.
   - org.openrewrite.text.FindAndReplace:
       regex: true
       caseSensitive: true
       find: |-
         (?x) (\R?[\x20\t]*) (@[\w.]*Retryable⟦\w++⟧)
-      replace: '$1@ReviewOrderOfPolicies$1$2'
+      replace: '$1@ReviewOrderOfPolicies⟨⟩$1$2'
   # Moves a leading fallbackMethod to the end, for the next step.
   - org.openrewrite.text.FindAndReplace:
       regex: true
@@ -108,6 +98,25 @@ recipeList:
         # No policy of the method or its class precedes this one in the table.
         (?! .* [@.](\w++) ⟦(?:\4|class|interface|record|enum)⟧ .* ␞ [^␞]* \b\6\b [^␞]* \b\3\b [^␞]* \z )
       replace: '$1@Fallback($5)$1$2'
+  # Attributes that are left have no counterpart.
+  - org.openrewrite.text.FindAndReplace:
+      regex: true
+      caseSensitive: true
+      find: |-
+        (?x) (\R?[\x20\t]*) (@[\w.]++⟦\w++⟧ \s*\( (?:[^()"]|"[^"]*+")*? \bfallbackMethod\s*=)
+      replace: '$1@ReviewInnerFallback⟨⟩$1$2'
+  - org.openrewrite.text.FindAndReplace:
+      regex: true
+      caseSensitive: true
+      find: |-
+        (?x) (\R?[\x20\t]*) (@[\w.]++⟦\w++⟧ \s*\( (?:[^()"]|"[^"]*+")*? \bTHREADPOOL\b)
+      replace: '$1@ReviewThreadPool⟨⟩$1$2'
+  - org.openrewrite.text.FindAndReplace:
+      regex: true
+      caseSensitive: true
+      find: |-
+        (?x) (\R?[\x20\t]*) (@[\w.]++⟦\w++⟧ \s*\( (?:[^()"]|"[^"]*+")*? \bconfiguration\s*=)
+      replace: '$1@ReviewConfiguration⟨⟩$1$2'
   # Resilience4j repeats any call, whatever its HTTP method.
   - org.openrewrite.text.FindAndReplace:
       regex: true
@@ -116,25 +125,3 @@ recipeList:
         (?x) (\R?[\x20\t]*) (@(?:dev\.reknit\.)?Retry⟦)
       replace: '$1@Idempotent$1$2'
   - dev.reknit.internal.Finish
----
-type: specs.openrewrite.org/v1beta/recipe
-name: dev.reknit.internal.Resilience4jTimeouts
-displayName: Find the handlers of a time limiter's exception
-description: A step of Reknit's migration recipes; do not run it alone.
-preconditions:
-  - org.openrewrite.FindSourceFiles:
-      filePattern: "**/*.java"
-  - org.openrewrite.java.search.ModuleUsesType:
-      fullyQualifiedTypeName: io.github.resilience4j.timelimiter.annotation.TimeLimiter
-  - org.openrewrite.text.Find:
-      regex: true
-      find: java\.util\.concurrent\.(TimeoutException|\*)
-recipeList:
-  # A handler of the JDK's exception may be meant for the time limiter, for a future, or for both.
-  - org.openrewrite.text.FindAndReplace:
-      regex: true
-      caseSensitive: true
-      find: |-
-        (?x) (?<![\w.]) (?:java\.util\.concurrent\.)? TimeoutException (?= \s*\.\s*class\b | \s*\| | \s+\w+\s*[),] )
-        | (?<=instanceof\s|case\s) (?:java\.util\.concurrent\.)? TimeoutException \b
-      replace: 'ReviewTimeoutException'

@@ -5,8 +5,11 @@ type: specs.openrewrite.org/v1beta/recipe
 name: dev.reknit.FromSpringRetry
 displayName: Migrate from Spring Retry to Reknit
 description: >-
-  Translates `@Retryable` and `@Recover`, and removes the dependency. Code that needs a decision no longer compiles.
+  Translates `@Retryable` and `@Recover`, and replaces the dependency with Reknit's starter, extensions and plugin.
+  Code that needs a decision is marked, and no longer compiles.
 recipeList:
+  - dev.reknit.spring.internal.rewrite.MarkDifferences:
+      library: SPRING_RETRY
   - dev.reknit.internal.SpringRetryAnnotations
   # Other libraries may bring Spring Retry, and an annotation that is left would then compile and do nothing.
   - org.openrewrite.text.FindAndReplace:
@@ -15,9 +18,8 @@ recipeList:
       caseSensitive: true
       find: (?m)^import org\.springframework\.retry\.annotation\.[\w*]+;?\R|\borg\.springframework\.retry\.annotation\.
       replace: ""
-  - org.openrewrite.maven.RemoveDependency:
-      groupId: org.springframework.retry
-      artifactId: spring-retry
+  - dev.reknit.spring.internal.rewrite.MigrateBuild:
+      library: SPRING_RETRY
 ---
 type: specs.openrewrite.org/v1beta/recipe
 name: dev.reknit.internal.SpringRetryAnnotations
@@ -158,14 +160,21 @@ recipeList:
         (?xs) (\R?[\x20\t]*) (@[\w.]*Retryable⟦(?!(?:class|interface|record|enum)⟧)\w++⟧ [^⟦⊣]*?)
         \s*,\s* recover\s*=\s* "(\w++)" (?=[^⟦⊣]*⊣) (?= .* ⟦\3⟧ )
       replace: '$1@Fallback(fallbackMethod = "$3")$1$2'
-  # Spring Retry does not see the failure of a future or a publisher.
+  # What is left has no counterpart.
   - org.openrewrite.text.FindAndReplace:
       regex: true
       caseSensitive: true
       find: |-
-        (?xs) (\R?[\x20\t]*) (@[\w.]*Retryable⟦(\w++)⟧)
-        (?= [^;]*? \b(?:Future|CompletableFuture|CompletionStage|Mono|Flux)\b (?:<[^;()]*>)? \s* \3\s*\( )
-      replace: '$1@ReviewAsynchronousResult$1$2'
+        (?x) (\R?[\x20\t]*) (@[\w.]*Retryable⟦\w++⟧)
+        (?= (?:[^"⊣]|"(?:[^"\\]++|\\.)*+")*?
+            (?: @[\w.]*Backoff\b | \b(?:\w+Expression|maxAttempts|stateful|label|listeners|interceptor|notRecoverable)\s*= ) )
+      replace: '$1@ReviewAttributes⟨⟩$1$2'
+  - org.openrewrite.text.FindAndReplace:
+      regex: true
+      caseSensitive: true
+      find: |-
+        (?x) (\R?[\x20\t]*) (@[\w.]*Recover⟦)
+      replace: '$1@ReviewRecover⟨⟩$1$2'
   # Spring Retry's attempts ran inside Resilience4j's policies, and would now run around them.
   - org.openrewrite.text.FindAndReplace:
       regex: true
@@ -173,14 +182,14 @@ recipeList:
       find: |-
         (?xs) (\R?[\x20\t]*) (@[\w.]*Retryable⟦(\w++)⟧)
         (?= .* (?:CircuitBreaker|RateLimit|Timeout|Bulkhead)⟦(?:\3|class)⟧ )
-      replace: '$1@ReviewOrderOfPolicies$1$2'
+      replace: '$1@ReviewOrderOfPolicies⟨⟩$1$2'
   # If both lists match, Spring Retry prefers the outermost exception and the nearest class, and Reknit abortOn.
   - org.openrewrite.text.FindAndReplace:
       regex: true
       caseSensitive: true
       find: |-
         (?x) (\R?[\x20\t]*) (@[\w.]*Retryable⟦\w++⟧) (?=[^⊣]*\bretryOn\b) (?=[^⊣]*\babortOn\b)
-      replace: '$1@ReviewExceptionLists$1$2'
+      replace: '$1@ReviewExceptionLists⟨⟩$1$2'
   - org.openrewrite.text.FindAndReplace:
       regex: true
       caseSensitive: true

@@ -3,81 +3,28 @@ package dev.reknit.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Properties;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.openrewrite.ExecutionContext;
-import org.openrewrite.InMemoryExecutionContext;
-import org.openrewrite.Recipe;
-import org.openrewrite.Result;
-import org.openrewrite.SourceFile;
-import org.openrewrite.Tree;
-import org.openrewrite.config.Environment;
-import org.openrewrite.config.YamlResourceLoader;
-import org.openrewrite.internal.InMemoryLargeSourceSet;
-import org.openrewrite.java.JavaParser;
-import org.openrewrite.java.marker.JavaProject;
 
 /** The recipes produce the examples of the manual, and code that does not compile where the behaviour would change. */
 @Tag("integration")
 class RecipesTest {
-    private static final String RESILIENCE4J = "resilience4j";
-    private static final String SPRING_RETRY = "spring-retry";
-    private static final Environment RECIPES = recipes();
-    private static final JavaParser.Builder<?, ?> PARSER = JavaParser.fromJavaVersion()
-            .classpath(Stream.of(System.getProperty("java.class.path").split(java.io.File.pathSeparator))
-                    .filter(each -> each.matches(".*(resilience4j-|spring-retry|spring-context)[^/]*"))
-                    .map(Path::of)
-                    .toList());
-
     @TempDir
     Path folder;
 
-    private static Environment recipes() {
-        Environment.Builder builder = Environment.builder();
-        for (String each : List.of("common", RESILIENCE4J, SPRING_RETRY)) {
-            String name = "/META-INF/rewrite/reknit-" + each + ".yml";
-            try (InputStream yaml = RecipesTest.class.getResourceAsStream(name)) {
-                builder.load(new YamlResourceLoader(yaml, URI.create(name), new Properties()));
-            } catch (IOException unreadable) {
-                throw new AssertionError(unreadable);
-            }
-        }
-        return builder.build();
-    }
-
     /** Runs the recipe of a library on one module, and returns the changed files by name. */
     private static Map<String, String> run(String library, String... sources) {
-        ExecutionContext context = new InMemoryExecutionContext(failure -> {
-            throw new AssertionError(failure);
-        });
-        JavaProject module = new JavaProject(Tree.randomId(), "module", null);
-        List<SourceFile> files = PARSER.build()
-                .parse(context, sources)
-                .<SourceFile>map(each -> each.withMarkers(each.getMarkers().add(module)))
-                .toList();
-        Recipe recipe = RECIPES.activateRecipes(
-                library.equals(RESILIENCE4J) ? "dev.reknit.FromResilience4j" : "dev.reknit.FromSpringRetry");
-        assertThat(recipe.validateAll()).allMatch(each -> each.isValid());
-        Map<String, String> changed = new HashMap<>();
-        for (Result each : recipe.run(new InMemoryLargeSourceSet(files), context)
-                .getChangeset()
-                .getAllResults()) {
-            changed.put(
-                    each.getAfter().getSourcePath().getFileName().toString(),
-                    each.getAfter().printAll());
-        }
-        return changed;
+        Project project = new Project();
+        Stream.of(sources).forEach(each -> project.java("", "main", each));
+        return project.migrate(library).entrySet().stream()
+                .collect(Collectors.toMap(each -> Path.of(each.getKey()).getFileName().toString(), Map.Entry::getValue));
     }
 
     private static String migrate(String library, String members) {
@@ -95,14 +42,15 @@ class RecipesTest {
 
         String after = run(library, before).get(file);
 
-        assertThat(after).endsWith(Example.blocks(page, "java reknit").get(0));
-        assertThat(Example.errors(after, folder)).isEmpty();
+        String reviewed = after.replaceAll(" *@ReviewTimeLimit.*\n", "");
+        assertThat(reviewed).endsWith(Example.blocks(page, "java reknit").get(0));
+        assertThat(Example.errors(reviewed, folder)).isEmpty();
         assertThat(run(library, before.replace("\n", "\r\n")).get(file)).isEqualTo(after.replace("\n", "\r\n"));
     }
 
     @Test
     void resilience4j_turnsOnItsSettings_andReplacesExceptionsInOtherFiles() {
-        Map<String, String> changed = run(RESILIENCE4J, """
+        Map<String, String> changed = run(Project.RESILIENCE4J, """
                 import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
                 import java.util.concurrent.TimeoutException;
 
@@ -116,6 +64,19 @@ class RecipesTest {
         assertThat(changed.get("reknit.properties")).contains("reknit/compatibility = resilience4j");
         assertThat(changed.get("Handlers.java"))
                 .contains("import dev.reknit.CircuitBreakerOpenException;", "late(TimeoutException failure)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            spring-retry | @Retryable(maxAttempts = 2 // enough~) | @Retry(maxRetries = 1, delay = 1000, jitter = 0,
+            spring-retry | @Retryable(backoff = @Backoff(delay = 5 // enough~), maxAttempts = 2) | delay = 5, maxRetries = 1,
+            resilience4j | @Retry(name = "a", // enough~fallbackMethod = "f") | @Fallback(fallbackMethod = "f")
+            """)
+    void lineCommentInAnAnnotation_movesBeforeIt(String library, String annotation, String expected) throws IOException {
+        String after = migrate(library, annotation.replace("~", "\n    ") + "\n    void m() {}");
+
+        assertThat(after).contains("{\n    // enough\n    @", expected);
+        assertThat(Example.errors(after, folder)).isEmpty();
     }
 
     @ParameterizedTest
@@ -135,6 +96,8 @@ class RecipesTest {
             resilience4j | @org.springframework.cache.annotation.Cacheable("a") int n() { return 1; } \
                            @Bulkhead(name = "a") void m() {} \
                          | Cacheable("a") int n() { return 1; } @Bulkhead(name = "a") void m
+            spring-retry | @Retryable(maxAttempts = 2 /* or (more), "later" */) void m() {} \
+                         | /* or (more), "later" */ @Idempotent @Retry(maxRetries = 1, delay = 1000,
             spring-retry | @Retryable void m() {} \
                          | @Idempotent @Retry(maxRetries = 2, delay = 1000, jitter = 0, maxDuration = 0) void
             spring-retry | static final int N = 5; @Retryable(maxAttempts = N, exclude = {IOException.class}) void m() {} \
@@ -199,5 +162,6 @@ class RecipesTest {
         assertThat(Example.errors(after, folder))
                 .as(after)
                 .containsPattern("symbol: +\\w+ " + rejected + "\\b|" + rejected + " is not an annotation");
+        assertThat(after).containsPattern("@Review\\w+\\(\"[^\"]+\\. [^\"]+\\.\"\\)").doesNotContainPattern("[⟨⟦⟪␞⊣]");
     }
 }

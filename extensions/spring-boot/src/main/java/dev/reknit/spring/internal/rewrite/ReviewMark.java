@@ -1,0 +1,118 @@
+package dev.reknit.spring.internal.rewrite;
+
+/**
+ * An annotation that does not exist, so that the compiler stops where the behaviour changes. Its argument states the
+ * difference and the remedy. That text has no semicolon, parenthesis or at sign, which later text edits would take for
+ * code.
+ */
+enum ReviewMark {
+    CALL_ON_THIS(
+            "CallOnThis",
+            "Calls from within this class were not guarded, and now are.",
+            "If their caller has the same policies, remove them from one of the two."),
+    OTHER_ADVICE(
+            "OtherAdvice",
+            "Caching, validation and exception translation now run around the policies, so a cache stores a fallback's"
+                    + " result, and the policies see untranslated exceptions.",
+            "To keep the order, move the policies to a caller in another bean."),
+    ORDER_OF_POLICIES(
+            "OrderOfPolicies",
+            "Spring Retry's attempts ran inside Resilience4j's policies, and now run around them.",
+            "Migrate both libraries, and keep the new order or set reknit.overrides.order."),
+    LIFECYCLE(
+            "Lifecycle",
+            "The policies of this class now also guard and count Spring's calls of its setters and lifecycle methods.",
+            "Move the policies to the business methods."),
+    INHERITED_POLICY(
+            "InheritedPolicy",
+            "The policies of a supertype did not apply to this method, and now do.",
+            "If it must stay unguarded, move them from the supertype to the methods that need them."),
+    PUBLISHER(
+            "Publisher",
+            "The body ran once, at the call, and now runs for each subscription and each retry.",
+            "Move what must happen once, such as creating an idempotency key, to the caller."),
+    FLUX(
+            "Flux",
+            "After the first element, a failure or a stall is no longer retried, timed out, counted or given to the"
+                    + " fallback.",
+            "Return a Mono of a list, or add Reactor's timeout, retryWhen and onErrorResume."),
+    REACTIVE_TYPE(
+            "ReactiveType",
+            "With this result type, only the call is guarded, and no longer the subscription.",
+            "Return a Mono, a Flux or a CompletionStage."),
+    FUTURE(
+            "Future",
+            "The failure of a plain Future was not seen, and now is retried, counted and given to the fallback.",
+            "Remove the policies that should not see it."),
+    EARLY_FAILURE(
+            "EarlyFailure",
+            "An exception that is thrown before the stage is returned was not retried, and now is.",
+            "Move checks and work that must not be repeated to the caller."),
+    TIME_LIMIT(
+            "TimeLimit",
+            "The time limit now includes the time before the stage is returned.",
+            "If the body blocks, raise the limit or move that work to the caller."),
+    TIMEOUT_EXCEPTION(
+            "TimeoutException",
+            "A time limit, also that of Spring Cloud, now throws dev.reknit.TimeoutException instead of the JDK's.",
+            "Handle that one, and the JDK's only for other sources."),
+    WRAPPED_FAILURE(
+            "WrappedFailure",
+            "Spring Cloud's fallback now gets the failure itself, never an ExecutionException around it.",
+            "Do not unwrap it."),
+    NAME_EXPRESSION(
+            "NameExpression",
+            "The name is no longer evaluated.",
+            "Write a constant, or use scope = KEY for a breaker or limit per argument."),
+    INNER_FALLBACK(
+            "InnerFallback",
+            "This fallback hid failures from the outer policies, but Reknit's runs after all of them, so a retry would"
+                    + " start to repeat the call.",
+            "Name it in one Fallback annotation on the method, and remove Retry unless the call may be repeated."),
+    THREAD_POOL(
+            "ThreadPool",
+            "Reknit's bulkhead has no threads.",
+            "Replace it with Spring's Async annotation, and an executor of that size."),
+    CONFIGURATION(
+            "Configuration",
+            "A policy has only one name.",
+            "Remove configuration, and add an instance of this name that has it as its baseConfig."),
+    RESILIENCE4J(
+            "Resilience4j",
+            "This code uses Resilience4j, which no longer sees or controls the guarded calls.",
+            "Use Reknit's annotations or settings, a Guard, Reknit.circuitBreakers or a listener."),
+    ASYNCHRONOUS_RESULT(
+            "AsynchronousResult",
+            "Spring Retry did not see the failure of a future or a publisher, but Reknit runs the body again.",
+            "Keep Retry only if that failure should be retried."),
+    EXCEPTION_LISTS(
+            "ExceptionLists",
+            "Where both lists match, abortOn now wins.",
+            "Remove from abortOn each superclass and each cause of a class in retryOn."),
+    ATTRIBUTES(
+            "Attributes",
+            "Retry has no counterpart of some of these attributes or values.",
+            "Translate them by the table of settings in the Spring Retry reference."),
+    RECOVER(
+            "Recover",
+            "A fallback is no longer found by its signature.",
+            "Name this method in a Fallback annotation on each retried method, and remove Recover."),
+    RETRY_CONTEXT(
+            "RetryContext",
+            "Spring Retry's context is null in a method that Reknit retries.",
+            "Set exposeAttempt = true on Retry, and read CurrentAttempt."),
+    SPRING_RETRY(
+            "SpringRetry",
+            "This code uses Spring Retry, which no longer sees or controls the annotated methods.",
+            "Use Reknit's annotations, a Guard or a listener, or keep the dependency if another library needs this.");
+
+    /** The simple name of the annotation. */
+    final String annotation;
+
+    final String text;
+
+    ReviewMark(String subject, String difference, String remedy) {
+        this.annotation = "Review" + subject;
+        this.text = difference + " " + remedy;
+    }
+}

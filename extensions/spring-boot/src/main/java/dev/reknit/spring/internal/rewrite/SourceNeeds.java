@@ -1,0 +1,85 @@
+package dev.reknit.spring.internal.rewrite;
+
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.openrewrite.SourceFile;
+import org.openrewrite.java.marker.JavaSourceSet;
+import org.openrewrite.java.tree.J;
+import org.openrewrite.java.tree.JavaType;
+import org.openrewrite.java.tree.TypeUtils;
+
+/** Finds what one source file will need after the migration. */
+final class SourceNeeds {
+    private static final Pattern PUBLISHER = Pattern.compile("reactor\\.core\\.publisher\\.(Mono|Flux)");
+    private static final Pattern SUSPEND = Pattern.compile("\\bsuspend\\s+fun\\b");
+
+    private final OldLibrary library;
+    private final ModuleNeeds needs = new ModuleNeeds();
+    private final boolean main;
+    private final Set<String> artifacts;
+
+    private SourceNeeds(OldLibrary library, boolean main) {
+        this.library = library;
+        this.main = main;
+        this.artifacts = main ? needs.mainArtifacts : needs.testArtifacts;
+        needs.hasMainSources = main;
+    }
+
+    static ModuleNeeds of(SourceFile file, OldLibrary library) {
+        boolean main = file.getMarkers()
+                .findFirst(JavaSourceSet.class)
+                .map(each -> !each.getName().equals("test"))
+                .orElse(true);
+        SourceNeeds source = new SourceNeeds(library, main);
+        if (file instanceof J.CompilationUnit unit) {
+            source.addTypes(unit);
+        } else {
+            source.addText(SourceText.of(file));
+        }
+        return source.needs;
+    }
+
+    private void addTypes(J.CompilationUnit unit) {
+        for (JavaType each : unit.getTypesInUse().getTypesInUse()) {
+            String name = OldLibrary.name(each);
+            if (library.isNamedIn(name)) {
+                artifacts.add(ModuleNeeds.STARTER);
+                // Code that is translated by hand may get annotations, too.
+                if (main) {
+                    weave();
+                }
+            }
+            if (name.startsWith("io.github.resilience4j.reactor.") && library == OldLibrary.RESILIENCE4J) {
+                artifacts.add(ModuleNeeds.REACTOR);
+            }
+        }
+        for (JavaType.Method each : unit.getTypesInUse().getDeclaredMethods()) {
+            if (!library.policies(each).isEmpty()
+                    || !library.inheritedPolicies(each).isEmpty()) {
+                weave();
+                if (TypeUtils.isAssignableTo(PUBLISHER, each.getReturnType())) {
+                    artifacts.add(ModuleNeeds.REACTOR);
+                }
+            }
+        }
+    }
+
+    /** Kotlin and Groovy are translated by hand, so the module gets all that the file may need. */
+    private void addText(String source) {
+        if (library.isNamedIn(source)) {
+            weave();
+            if (PUBLISHER.matcher(source).find()) {
+                artifacts.add(ModuleNeeds.REACTOR);
+            }
+            if (SUSPEND.matcher(source).find()) {
+                artifacts.add(ModuleNeeds.KOTLIN);
+            }
+        }
+    }
+
+    private void weave() {
+        artifacts.add(ModuleNeeds.STARTER);
+        needs.weavesMain |= main;
+        needs.weavesTests |= !main;
+    }
+}
