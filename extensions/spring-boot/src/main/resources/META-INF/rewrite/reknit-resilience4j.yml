@@ -70,6 +70,11 @@ recipeList:
   - org.openrewrite.text.FindAndReplace:
       regex: true
       caseSensitive: true
+      find: (?m)^import (?:static )?(?:dev\.reknit|io\.github\.resilience4j\.bulkhead\.annotation)\.Bulkhead\.Type\b.*\R
+      replace: ""
+  - org.openrewrite.text.FindAndReplace:
+      regex: true
+      caseSensitive: true
       find: |-
         (?x) (\R?[\x20\t]*) (@[\w.]++⟦\w++⟧ \s*\( [^()]*? \bname\s*=\s* "(?:\#|@|\$\{))
       replace: '$1@ReviewNameExpression⟨⟩$1$2'

@@ -58,8 +58,8 @@ final class Project {
 
     private static final JavaParser PARSER = JavaParser.fromJavaVersion()
             .classpath(Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                    .filter(each -> each.matches(".*/(resilience4j-(?!reactor)|spring-(retry|context|beans)-"
-                            + "|jakarta.annotation)[^/]*"))
+                    .filter(each -> each.matches(
+                            ".*/(resilience4j-(?!reactor)|spring-(retry|context|beans)-" + "|jakarta.annotation)[^/]*"))
                     .map(Path::of)
                     .toList())
             .dependsOn(SIGNATURES)
@@ -103,12 +103,16 @@ final class Project {
     }
 
     Project pom(String module, String xml) {
-        MavenParser parser = MavenParser.builder().skipDependencyResolution(true).build();
+        MavenParser parser =
+                MavenParser.builder().skipDependencyResolution(true).build();
         return add(module, "pom.xml", parser.parse(context, xml).findFirst().orElseThrow());
     }
 
     Project text(String module, String path, String text) {
-        return add(module, path, PlainText.builder().sourcePath(Path.of(path)).text(text).build());
+        return add(
+                module,
+                path,
+                PlainText.builder().sourcePath(Path.of(path)).text(text).build());
     }
 
     private Project add(String module, String path, SourceFile file) {

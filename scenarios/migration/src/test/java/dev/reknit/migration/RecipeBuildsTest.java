@@ -53,7 +53,10 @@ class RecipeBuildsTest {
     @Test
     void maven_eachModuleGetsWhatItNeeds() {
         Project project = new Project()
-                .pom("", pom(dependencies("a:first:1", "io.github.resilience4j:resilience4j-spring-boot3:2", "a:last:1")))
+                .pom(
+                        "",
+                        pom(dependencies(
+                                "a:first:1", "io.github.resilience4j:resilience4j-spring-boot3:2", "a:last:1")))
                 .classPath(LIBRARY)
                 .pom("client", pom(""))
                 .java("client", "main", REACTIVE)
@@ -69,7 +72,9 @@ class RecipeBuildsTest {
                 .containsOnlyKeys("pom.xml", "client/pom.xml", "client/" + SETTINGS, "app/pom.xml", "app/" + SETTINGS);
         assertThat(changed.get("pom.xml"))
                 .isEqualTo(pom(dependencies("a:first:1", "dev.reknit:reknit-spring-boot-starter:V", "a:last:1")));
-        assertThat(changed.get("app/pom.xml")).contains("reknit-spring-boot-starter").doesNotContain("plugin");
+        assertThat(changed.get("app/pom.xml"))
+                .contains("reknit-spring-boot-starter")
+                .doesNotContain("plugin");
         assertThat(changed.get("app/" + SETTINGS)).endsWith("\nreknit/compatibility = resilience4j\n\nRetry/delay = 5");
         assertThat(changed.get("client/pom.xml"))
                 .isEqualTo(pom(
@@ -103,13 +108,20 @@ class RecipeBuildsTest {
 
         assertThat(changed).containsOnlyKeys("pom.xml");
         assertThat(changed.get("pom.xml"))
-                .contains(dependencies("dev.reknit:reknit-spring-boot-starter:V:test").indent(2), "weave-tests");
+                .contains(
+                        dependencies("dev.reknit:reknit-spring-boot-starter:V:test")
+                                .indent(2),
+                        "weave-tests");
     }
 
     @Test
     void maven_bothRecipes_addEverythingOnce() {
         Project project = new Project()
-                .pom("", pom(dependencies("io.github.resilience4j:resilience4j-all:2", "org.springframework.retry:spring-retry:2")))
+                .pom(
+                        "",
+                        pom(dependencies(
+                                "io.github.resilience4j:resilience4j-all:2",
+                                "org.springframework.retry:spring-retry:2")))
                 .java("", "main", REACTIVE)
                 .java("", "main", RETRIED);
 
@@ -121,7 +133,9 @@ class RecipeBuildsTest {
 
     @Test
     void moduleThatOnlyImplementsARetriedInterface_isWoven() {
-        Project project = new Project().pom("", pom("")).java("", "main", "class Rates implements api.Api { public void m() {} }");
+        Project project = new Project()
+                .pom("", pom(""))
+                .java("", "main", "class Rates implements api.Api { public void m() {} }");
 
         assertThat(migrate(project, SPRING_RETRY).get("pom.xml")).contains("reknit-maven-plugin");
     }
@@ -133,7 +147,8 @@ class RecipeBuildsTest {
                 .classPath("org.springframework.cloud.config.client.ConfigClientProperties")
                 .java("", "main", RETRIED);
 
-        assertThat(migrate(project, SPRING_RETRY).get("pom.xml")).contains("spring-retry", "reknit-spring-boot-starter");
+        assertThat(migrate(project, SPRING_RETRY).get("pom.xml"))
+                .contains("spring-retry", "reknit-spring-boot-starter");
     }
 
     @Test
@@ -174,7 +189,7 @@ class RecipeBuildsTest {
                         }
                         apply plugin: 'java' // plugins { }
                         dependencies {
-                            implementation libs.r4j.retry
+                            implementation libs.r4j.retry // for decorators
                             // implementation 'io.github.resilience4j:resilience4j-cache:2'
                             implementation("io.github.resilience4j:resilience4j-spring-boot3:${v["r4j"]}") {
                                 exclude group: 'a'
@@ -214,7 +229,8 @@ class RecipeBuildsTest {
                         """)
                 .java("rates", "main", RETRIED);
 
-        assertThat(migrate(project, SPRING_RETRY)).isEqualTo(Map.of("build.gradle.kts", """
+        assertThat(migrate(project, SPRING_RETRY))
+                .isEqualTo(Map.of("build.gradle.kts", """
                 subprojects {
                     dependencies { "implementation"("dev.reknit:reknit-spring-boot-starter:V") }
                 }

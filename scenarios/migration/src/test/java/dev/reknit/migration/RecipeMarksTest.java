@@ -29,7 +29,8 @@ class RecipeMarksTest {
             """;
 
     private static String source(String library, String members) {
-        return Example.header(library) + IMPORTS
+        return Example.header(library)
+                + IMPORTS
                 + (members.contains("class Shop") ? members : "class Shop {\n    " + members + "\n}\n");
     }
 
@@ -76,6 +77,8 @@ class RecipeMarksTest {
             spring-retry | RetryContext | @Retryable int m() { return \
                            org.springframework.retry.support.RetrySynchronizationManager.getContext().getRetryCount(); }
             spring-retry | SpringRetry | Shop(RetryTemplate template) {}
+            spring-retry | SpringRetry SpringRetry | Object bean = new Log(); \
+                                                     class Log implements org.springframework.retry.RetryListener {}
             spring-retry | AsynchronousResult | @Retryable class Shop { public Mono<String> m() { return null; } }
             spring-retry | Attributes | @Retryable(listeners = "a") void m() {}
             spring-retry | Recover | @Recover void a(IOException e) {}
@@ -162,7 +165,8 @@ class RecipeMarksTest {
         String path = "src/main/kotlin/Shop.kt";
         String source = "package a\n\nimport io.github.resilience4j.retry.annotation.Retry\n\nclass Shop\n";
 
-        String after = new Project().text("", path, source).migrate(RESILIENCE4J).get(path);
+        String after =
+                new Project().text("", path, source).migrate(RESILIENCE4J).get(path);
 
         assertThat(after).matches("(?s)package a\n\nimport ReviewResilience4j // This code [^\n]+\nimport io.*");
     }

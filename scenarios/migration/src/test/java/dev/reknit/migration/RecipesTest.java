@@ -24,7 +24,8 @@ class RecipesTest {
         Project project = new Project();
         Stream.of(sources).forEach(each -> project.java("", "main", each));
         return project.migrate(library).entrySet().stream()
-                .collect(Collectors.toMap(each -> Path.of(each.getKey()).getFileName().toString(), Map.Entry::getValue));
+                .collect(Collectors.toMap(
+                        each -> Path.of(each.getKey()).getFileName().toString(), Map.Entry::getValue));
     }
 
     private static String migrate(String library, String members) {
@@ -46,6 +47,17 @@ class RecipesTest {
         assertThat(reviewed).endsWith(Example.blocks(page, "java reknit").get(0));
         assertThat(Example.errors(reviewed, folder)).isEmpty();
         assertThat(run(library, before.replace("\n", "\r\n")).get(file)).isEqualTo(after.replace("\n", "\r\n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', Type, Type.SEMAPHORE", "static, Type.SEMAPHORE, SEMAPHORE"})
+    void importOfTheBulkheadType_isRemoved(String modifier, String imported, String type) throws IOException {
+        String after = migrate(
+                Project.RESILIENCE4J, """
+                import %s io.github.resilience4j.bulkhead.annotation.Bulkhead.%s;
+                class Shop { @Bulkhead(name = "a", type = %s) void m() {} }""".formatted(modifier, imported, type).replace("  ", " "));
+
+        assertThat(Example.errors(after, folder)).as(after).isEmpty();
     }
 
     @Test
@@ -72,7 +84,8 @@ class RecipesTest {
             spring-retry | @Retryable(backoff = @Backoff(delay = 5 // enough~), maxAttempts = 2) | delay = 5, maxRetries = 1,
             resilience4j | @Retry(name = "a", // enough~fallbackMethod = "f") | @Fallback(fallbackMethod = "f")
             """)
-    void lineCommentInAnAnnotation_movesBeforeIt(String library, String annotation, String expected) throws IOException {
+    void lineCommentInAnAnnotation_movesBeforeIt(String library, String annotation, String expected)
+            throws IOException {
         String after = migrate(library, annotation.replace("~", "\n    ") + "\n    void m() {}");
 
         assertThat(after).contains("{\n    // enough\n    @", expected);
@@ -162,6 +175,8 @@ class RecipesTest {
         assertThat(Example.errors(after, folder))
                 .as(after)
                 .containsPattern("symbol: +\\w+ " + rejected + "\\b|" + rejected + " is not an annotation");
-        assertThat(after).containsPattern("@Review\\w+\\(\"[^\"]+\\. [^\"]+\\.\"\\)").doesNotContainPattern("[⟨⟦⟪␞⊣]");
+        assertThat(after)
+                .containsPattern("@Review\\w+\\(\"[^\"]+\\. [^\"]+\\.\"\\)")
+                .doesNotContainPattern("[⟨⟦⟪␞⊣]");
     }
 }

@@ -42,7 +42,8 @@ public final class BuildSurvey {
 
     private record Source(Path path, Optional<UUID> project, ModuleNeeds needs) {}
 
-    private record ClassPath(boolean library, boolean cloudFactory, boolean bulkhead, boolean reactor, boolean springRetryClient) {}
+    private record ClassPath(
+            boolean library, boolean cloudFactory, boolean bulkhead, boolean reactor, boolean springRetryClient) {}
 
     BuildSurvey(OldLibrary library) {
         this.library = library;
@@ -117,7 +118,8 @@ public final class BuildSurvey {
 
     /** Returns whether the dependency must stay, because another library would silently stop retrying. */
     boolean keepsLibrary() {
-        return library == OldLibrary.SPRING_RETRY && classPaths.values().stream().anyMatch(ClassPath::springRetryClient);
+        return library == OldLibrary.SPRING_RETRY
+                && classPaths.values().stream().anyMatch(ClassPath::springRetryClient);
     }
 
     boolean hasFile(Path path) {
@@ -139,7 +141,8 @@ public final class BuildSurvey {
         if (modules == null) {
             modules = new TreeMap<>();
             for (Source each : sources) {
-                modules.computeIfAbsent(module(each), folder -> new ModuleNeeds()).add(each.needs());
+                modules.computeIfAbsent(module(each), folder -> new ModuleNeeds())
+                        .add(each.needs());
             }
         }
         return modules;

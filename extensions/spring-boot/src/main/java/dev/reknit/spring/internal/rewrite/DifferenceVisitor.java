@@ -26,8 +26,8 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
     private static final String FLUX = "reactor.core.publisher.Flux";
 
     /** The annotations of methods that Spring calls on the bean itself, not on its proxy. */
-    private static final Pattern CALLBACK = Pattern.compile(
-            "org\\.springframework\\.beans\\.factory\\.annotation\\.(Autowired|Value)"
+    private static final Pattern CALLBACK =
+            Pattern.compile("org\\.springframework\\.beans\\.factory\\.annotation\\.(Autowired|Value)"
                     + "|(jakarta|javax)\\.(annotation\\.(PostConstruct|PreDestroy|Resource)|inject\\.Inject)");
 
     private static final Pattern CALLBACK_INTERFACE =
@@ -49,7 +49,8 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
 
     @Override
     public J.CompilationUnit visitCompilationUnit(J.CompilationUnit unit, ExecutionContext context) {
-        runsCloudBreaker = unit.getTypesInUse().getUsedMethods().stream().anyMatch(each -> isRunOf("CircuitBreaker", each));
+        runsCloudBreaker =
+                unit.getTypesInUse().getUsedMethods().stream().anyMatch(each -> isRunOf("CircuitBreaker", each));
         J.CompilationUnit visited = super.visitCompilationUnit(unit, context);
         return stillUsed ? visited : withoutUnusedImports(visited);
     }
@@ -68,7 +69,7 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
                         && (kept.isEmpty()
                                 || gap.getWhitespace().length()
                                         > each.getPrefix().getWhitespace().length());
-                kept.add(narrower ? each.withPrefix(gap) : each);
+                kept.add(gap != null && narrower ? each.withPrefix(gap) : each);
                 gap = null;
             }
         }
@@ -153,7 +154,8 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
             markUse(type);
         }
         markIf(runsCloudBreaker && type.equals("java.util.concurrent.ExecutionException"), ReviewMark.WRAPPED_FAILURE);
-        markIf(survey.hasTimeLimits() && type.equals("java.util.concurrent.TimeoutException") && isHandled(name),
+        markIf(
+                survey.hasTimeLimits() && type.equals("java.util.concurrent.TimeoutException") && isHandled(name),
                 ReviewMark.TIMEOUT_EXCEPTION);
         return super.visitIdentifier(name, context);
     }
@@ -181,6 +183,15 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         return super.visitMemberReference(reference, context);
     }
 
+    /** A listener or a customizer of the application's own class is registered where it is created. */
+    @Override
+    public J.NewClass visitNewClass(J.NewClass creation, ExecutionContext context) {
+        if (library.isExtendedBy(creation.getType())) {
+            markUse(OldLibrary.name(creation.getType()));
+        }
+        return super.visitNewClass(creation, context);
+    }
+
     /** A pointcut or a condition may name a type in a string. */
     @Override
     public J.Literal visitLiteral(J.Literal literal, ExecutionContext context) {
@@ -191,16 +202,18 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
     }
 
     @Override
-    public Space visitSpace(Space space, Space.Location location, ExecutionContext context) {
-        List<Comment> comments = space.getComments();
-        if (comments.isEmpty() || !isInTranslatedAnnotation(location)) {
-            return space;
+    public Space visitSpace(@Nullable Space space, Space.Location location, ExecutionContext context) {
+        if (space == null || space.getComments().isEmpty() || !isInTranslatedAnnotation(location)) {
+            return super.visitSpace(space, location, context);
         }
+        List<Comment> comments = space.getComments();
         Cursor declaration = declaration();
         if (declaration == null) {
             return space;
         }
-        declaration.<List<Comment>>computeMessageIfAbsent(COMMENTS, key -> new ArrayList<>()).addAll(comments);
+        declaration
+                .<List<Comment>>computeMessageIfAbsent(COMMENTS, key -> new ArrayList<>())
+                .addAll(comments);
         return Space.build(comments.get(comments.size() - 1).getSuffix(), List.of());
     }
 
@@ -219,15 +232,21 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         if (library.owns(method.getDeclaringType())) {
             markUse(OldLibrary.name(method.getDeclaringType()));
         }
-        markIf(isRunOf("ReactiveCircuitBreaker", method) && TypeUtils.isAssignableTo(FLUX, method.getReturnType()), ReviewMark.FLUX);
-        markIf(runsCloudBreaker && method.getName().equals("getCause")
-                && TypeUtils.isAssignableTo("java.lang.Throwable", method.getDeclaringType()), ReviewMark.WRAPPED_FAILURE);
+        markIf(
+                isRunOf("ReactiveCircuitBreaker", method) && TypeUtils.isAssignableTo(FLUX, method.getReturnType()),
+                ReviewMark.FLUX);
+        markIf(
+                runsCloudBreaker
+                        && method.getName().equals("getCause")
+                        && TypeUtils.isAssignableTo("java.lang.Throwable", method.getDeclaringType()),
+                ReviewMark.WRAPPED_FAILURE);
     }
 
     private boolean isRunOf(String cloudBreaker, JavaType.Method method) {
         return survey.hasCloudFactory()
                 && method.getName().equals("run")
-                && OldLibrary.name(method.getDeclaringType()).equals("org.springframework.cloud.client.circuitbreaker." + cloudBreaker);
+                && OldLibrary.name(method.getDeclaringType())
+                        .equals("org.springframework.cloud.client.circuitbreaker." + cloudBreaker);
     }
 
     private void markUse(String type) {
@@ -277,7 +296,8 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         if (marks.contains(ReviewMark.RETRY_CONTEXT)) {
             marks.remove(ReviewMark.SPRING_RETRY);
         }
-        String source = getCursor().firstEnclosingOrThrow(J.CompilationUnit.class).printAll();
+        String source =
+                getCursor().firstEnclosingOrThrow(J.CompilationUnit.class).printAll();
         String lineBreak = SourceText.newline(source) + declaration.getPrefix().getIndent();
         List<Comment> moved = ListUtils.map(comments, each -> each.withSuffix(lineBreak));
         T commented = declaration.withComments(ListUtils.concatAll(declaration.getComments(), moved));

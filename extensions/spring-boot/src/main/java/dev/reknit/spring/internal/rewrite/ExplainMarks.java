@@ -34,7 +34,8 @@ public final class ExplainMarks extends Recipe {
     private static String explain(String source) {
         String explained = source;
         for (ReviewMark each : ReviewMark.values()) {
-            explained = explained.replace("@" + each.annotation + "⟨⟩", "@" + each.annotation + "(\"" + each.text + "\")");
+            explained =
+                    explained.replace("@" + each.annotation + "⟨⟩", "@" + each.annotation + "(\"" + each.text + "\")");
         }
         return explained;
     }

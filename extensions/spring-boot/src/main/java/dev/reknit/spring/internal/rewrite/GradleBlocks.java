@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 
 /** The braces of a Gradle script, in Groovy or Kotlin. Those in comments and strings do not count. */
 final class GradleBlocks {
-    private static final Pattern TOKEN = Pattern.compile(
-            "(?s)(?<comment>//[^\\r\\n]*+|/\\*.*?\\*/)|\"\"\".*?\"\"\"|'''.*?'''"
+    private static final Pattern TOKEN =
+            Pattern.compile("(?s)(?<comment>//[^\\r\\n]*+|/\\*.*?\\*/)|\"\"\".*?\"\"\"|'''.*?'''"
                     + "|\"(?:\\$\\{[^}\\n]*+}|\\\\.|[^\"\\\\\\n])*+\"|'(?:\\\\.|[^'\\\\\\n])*+'"
                     + "|(?<name>\\w*+)\\s*+(?<open>\\{)|(?<close>})");
 

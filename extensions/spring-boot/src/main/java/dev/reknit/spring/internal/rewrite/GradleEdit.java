@@ -29,6 +29,7 @@ final class GradleEdit {
             Pattern.compile("^(?=.*\\bgroup\\s*=\\s*\"([^\"]+))(?=.*\\bname\\s*=\\s*\"([^\"]+))");
     private static final Pattern PLUGIN = Pattern.compile("[\"']dev\\.reknit[\"'](?!\\s*,)");
     private static final Pattern IMPORT = Pattern.compile("(?m)^import\\s.*");
+    private static final Pattern REST_OF_LINE = Pattern.compile("[ \\t;]*+(//.*+)?(?=\\R)");
     private static final Pattern INDENT = Pattern.compile("\\{\\R+([ \\t]+)");
     private static final Set<String> MAIN = Set.of("implementation", "api", "compileOnly");
 
@@ -51,7 +52,8 @@ final class GradleEdit {
     }
 
     static boolean isScript(SourceFile file) {
-        return file.getSourcePath().endsWith("build.gradle") || file.getSourcePath().endsWith("build.gradle.kts");
+        return file.getSourcePath().endsWith("build.gradle")
+                || file.getSourcePath().endsWith("build.gradle.kts");
     }
 
     /** Returns the artifacts of a version catalog, by accessors such as {@code libs.spring.retry}. */
@@ -116,7 +118,9 @@ final class GradleEdit {
         }
         String before = script.substring(0, old.start());
         String after = script.substring(old.end());
-        if (statements.isEmpty() && after.startsWith(newline) && before.endsWith(newline + old.indent())) {
+        Matcher rest = REST_OF_LINE.matcher(after);
+        if (statements.isEmpty() && rest.lookingAt() && before.endsWith(newline + old.indent())) {
+            after = after.substring(rest.end());
             before = before.substring(0, before.length() - (newline + old.indent()).length());
         }
         script = before + String.join(newline + old.indent(), statements) + after;
@@ -128,7 +132,10 @@ final class GradleEdit {
                         && each.artifact().equals(artifact)
                         && (each.configuration().equals(configuration) || MAIN.contains(each.configuration())));
         if (!declared) {
-            append("dependencies", statement(configuration, artifact), script.stripTrailing().length());
+            append(
+                    "dependencies",
+                    statement(configuration, artifact),
+                    script.stripTrailing().length());
         }
     }
 
@@ -136,8 +143,13 @@ final class GradleEdit {
     private void applyPlugin() {
         GradleBlocks blocks = new GradleBlocks(script);
         if (!PLUGIN.matcher(blocks.code).find()) {
-            int imports = IMPORT.matcher(blocks.code).results().mapToInt(each -> each.end()).max().orElse(0);
-            int place = blocks.first("/buildscript").map(each -> each.close() + 1).orElse(imports);
+            int imports = IMPORT.matcher(blocks.code)
+                    .results()
+                    .mapToInt(each -> each.end())
+                    .max()
+                    .orElse(0);
+            int place =
+                    blocks.first("/buildscript").map(each -> each.close() + 1).orElse(imports);
             append("plugins", "id(\"dev.reknit\") version \"" + ModuleNeeds.VERSION + "\"", place);
         }
     }
@@ -181,8 +193,11 @@ final class GradleEdit {
     private Declaration declaration(Matcher match, Block block, GradleBlocks blocks) {
         String artifact = match.group("alias") != null
                 ? aliases.getOrDefault(match.group("alias"), "")
-                : match.group("group") != null ? match.group("group") + ":" + match.group("name") : match.group("artifact");
-        boolean versioned = match.group("alias") != null || match.group("version") != null || match.group("named") != null;
+                : match.group("group") != null
+                        ? match.group("group") + ":" + match.group("name")
+                        : match.group("artifact");
+        boolean versioned =
+                match.group("alias") != null || match.group("version") != null || match.group("named") != null;
         int statementEnd = match.end();
         int end = blocks.all.stream()
                 .filter(each -> each.open() >= statementEnd
@@ -191,6 +206,12 @@ final class GradleEdit {
                 .findFirst()
                 .orElse(statementEnd);
         return new Declaration(
-                block, match.group("configuration"), artifact, versioned, match.start("statement"), end, match.group("indent"));
+                block,
+                match.group("configuration"),
+                artifact,
+                versioned,
+                match.start("statement"),
+                end,
+                match.group("indent"));
     }
 }

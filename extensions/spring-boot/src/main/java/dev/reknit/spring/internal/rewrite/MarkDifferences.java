@@ -14,7 +14,8 @@ import org.openrewrite.java.tree.J;
  */
 public final class MarkDifferences extends MigrationStep {
     private static final Pattern IMPORT = Pattern.compile("(?m)^import\\s.*\\R");
-    private static final Pattern AFTER_PACKAGE = Pattern.compile("(?m)(?=^import\\s)|^package\\s.*\\R(?![\\s\\S]*^import\\s)");
+    private static final Pattern AFTER_PACKAGE =
+            Pattern.compile("(?m)(?=^import\\s)|^package\\s.*\\R(?![\\s\\S]*^import\\s)");
 
     /**
      * Creates the step.

@@ -92,6 +92,8 @@ final class MarkInsertion {
     }
 
     private static <T extends J> List<T> moveDown(List<T> nodes, Space lineBreak) {
-        return ListUtils.mapFirst(nodes, first -> first.withPrefix(lineBreak));
+        List<T> moved = new ArrayList<>(nodes);
+        moved.set(0, nodes.get(0).withPrefix(lineBreak));
+        return moved;
     }
 }

@@ -37,7 +37,9 @@ public final class MigrateBuild extends MigrationStep {
         /** It comes first, because the end of the file may belong to a profile. */
         String addTo(String text) {
             String newline = SourceText.newline(text);
-            return Pattern.compile("(?m)^\\s*" + Pattern.quote(key) + "\\b").matcher(text).find()
+            return Pattern.compile("(?m)^\\s*" + Pattern.quote(key) + "\\b")
+                            .matcher(text)
+                            .find()
                     ? text
                     : "# " + comment + newline + key + " = " + value + newline + (text.isEmpty() ? "" : newline + text);
         }
@@ -104,7 +106,8 @@ public final class MigrateBuild extends MigrationStep {
     /** Reknit reads every {@code reknit.properties} on the class path, and a library's own tests need one too. */
     private List<Addition> additions(Path module, ModuleNeeds needs, BuildSurvey survey) {
         boolean migrated = needs.needsArtifacts()
-                || (needs.hasMainSources && survey.buildFiles(module).stream().anyMatch(each -> declaresLibrary(each, survey)));
+                || (needs.hasMainSources
+                        && survey.buildFiles(module).stream().anyMatch(each -> declaresLibrary(each, survey)));
         if (old() != OldLibrary.RESILIENCE4J || !migrated) {
             return List.of();
         }

@@ -52,6 +52,11 @@ enum OldLibrary {
         return isNamedIn(name(type));
     }
 
+    boolean isExtendedBy(@Nullable JavaType type) {
+        JavaType.FullyQualified named = TypeUtils.asFullyQualified(type);
+        return named != null && supertypes(named).stream().anyMatch(this::owns);
+    }
+
     /** Returns whether the recipe replaces or removes a type. */
     boolean translates(String type) {
         return policies.matcher(type).matches()
@@ -99,9 +104,7 @@ enum OldLibrary {
     }
 
     static boolean isCoveredByItsClass(JavaType.Method method) {
-        return !method.isConstructor()
-                && !method.hasFlags(Flag.Private)
-                && !method.hasFlags(Flag.Static);
+        return !method.isConstructor() && !method.hasFlags(Flag.Private) && !method.hasFlags(Flag.Static);
     }
 
     /** Returns the qualified name of a class; empty for other and unknown types. */

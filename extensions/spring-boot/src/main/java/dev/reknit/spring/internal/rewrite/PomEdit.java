@@ -61,8 +61,14 @@ final class PomEdit {
         if (needs.needsPlugin()) {
             project = edit(project, "build", 1, build -> edit(build, "plugins", 2, list -> plugins(list, needs)));
         }
-        project = editAll(project, "profiles", profiles -> editAll(profiles, "profile", profile ->
-                editAll(profile, "dependencies", list -> dependencies(list, 4, new ModuleNeeds(), keep))));
+        project = editAll(
+                project,
+                "profiles",
+                profiles -> editAll(
+                        profiles,
+                        "profile",
+                        profile -> editAll(
+                                profile, "dependencies", list -> dependencies(list, 4, new ModuleNeeds(), keep))));
         return pom.withRoot(project);
     }
 
@@ -74,7 +80,8 @@ final class PomEdit {
             if (each instanceof Xml.Tag tag && library.isArtifact(coordinates(tag))) {
                 String scope = tag.getChildValue("scope").orElse(COMPILE);
                 ModuleNeeds.replacements(coordinates(tag))
-                        .forEach(added -> scopes.merge(added, scope, (one, other) -> one.equals(other) ? one : COMPILE));
+                        .forEach(
+                                added -> scopes.merge(added, scope, (one, other) -> one.equals(other) ? one : COMPILE));
                 place = place < 0 ? content.size() : place;
                 if (!keep) {
                     continue;
@@ -164,7 +171,8 @@ final class PomEdit {
 
     /** Parses an element that is indented by tabs, and gives it the format of this file. */
     private Xml.Tag tag(String xml, int depth) {
-        return Xml.Tag.build(xml.replace("\t", indent).replace("\n", lineBreak(depth))).withPrefix(lineBreak(depth));
+        return Xml.Tag.build(xml.replace("\t", indent).replace("\n", lineBreak(depth)))
+                .withPrefix(lineBreak(depth));
     }
 
     private String lineBreak(int depth) {
