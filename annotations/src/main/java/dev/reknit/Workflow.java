@@ -24,6 +24,13 @@ public @interface Workflow {
     /** Distinguishes methods with the same {@link #name}. A run resumes on the version that started it. */
     int version() default 1;
 
+    /**
+     * The exceptions that fail a run and compensate its steps, with their subclasses, such as
+     * {@code failOn = Declined.class}. Any other exception that ends the body blocks the run until it is fixed. By
+     * default, only a fixed list of programming errors blocks it. A call that Reknit has rejected always does.
+     */
+    Class<? extends Exception>[] failOn() default {};
+
     /** How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}. */
     String keep() default "24h";
 

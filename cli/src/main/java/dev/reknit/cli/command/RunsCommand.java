@@ -106,6 +106,11 @@ public final class RunsCommand implements Callable<Integer> {
             description = "Selects the runs whose key contains this text.")
     private String keyPart = "";
 
+    @Option(
+            names = "--force",
+            description = "Lets RETRY continue a run whose handler has called steps, which may have compensated it.")
+    private boolean force;
+
     @Option(names = "--store", paramLabel = "NAME", description = "The store, if the process has runs in several.")
     private @Nullable String storeName;
 
@@ -155,6 +160,8 @@ public final class RunsCommand implements Callable<Integer> {
                 (state == null && since == null && keyPart.isEmpty())
                         || (key == null && action != Action.PAUSE && action != Action.RESUME),
                 "--state, --since and --key-contains select many runs, so they cannot be combined with a KEY, pause or resume");
+        require(!force || action == Action.RETRY, "--force applies only to retry");
+        require(!force || key != null, "--force confirms the retry of one run, so it needs a NAME and KEY");
         require(name == null || !name.isEmpty(), "NAME is empty; omit it to select all workflows");
         require(storeName == null || isProcess, "--store applies only to a process; append #NAME to a URL");
     }
@@ -207,7 +214,13 @@ public final class RunsCommand implements Callable<Integer> {
                 case LIST, SHOW -> {
                     return print(runs);
                 }
-                case RETRY -> runs.retry(workflow, run);
+                case RETRY -> {
+                    if (force) {
+                        runs.forceRetry(workflow, run);
+                    } else {
+                        runs.retry(workflow, run);
+                    }
+                }
                 case CANCEL -> runs.cancel(workflow, run);
                 case ABANDON -> runs.abandon(workflow, run);
                 case DELETE -> runs.delete(workflow, run);
@@ -225,23 +238,26 @@ public final class RunsCommand implements Callable<Integer> {
     }
 
     private int changeAll(WorkflowsMXBean runs) {
+        List<Run> risky = action == Action.RETRY ? runs.needingForce(query()) : List.of();
         Changes changes = runs.applyToAll(WorkflowsMXBean.Action.valueOf(action.name()), query());
-        String skipped = changes.skipped() == 0
-                ? ""
-                : ". Skipped " + changes.skipped() + " whose state or history does not allow it";
-        spec.commandLine()
-                .getOut()
-                .println(
-                        json
-                                ? Json.of(Map.of(
-                                        "recorded",
-                                        word(action),
-                                        "changed",
-                                        changes.changed(),
-                                        "skipped",
-                                        changes.skipped()))
-                                : "Recorded: " + word(action) + " " + changes.changed()
-                                        + (changes.changed() == 1 ? " run" : " runs") + skipped);
+        long changed = changes.changed();
+        long skipped = changes.skipped();
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            Map<String, Object> all =
+                    new LinkedHashMap<>(Map.of("recorded", word(action), "changed", changed, "skipped", skipped));
+            if (!risky.isEmpty()) {
+                all.put("needForce", risky);
+            }
+            out.println(Json.of(all));
+            return 0;
+        }
+        out.println("Recorded: " + word(action) + " " + changed + (changed == 1 ? " run" : " runs")
+                + (skipped == 0 ? "" : ". Skipped " + skipped + " whose state or history does not allow it"));
+        if (!risky.isEmpty()) {
+            out.println("These runs may have been compensated. Check each, then abandon it, or retry it with --force:");
+            risky.forEach(each -> out.println("  " + RunTexts.label(each.name(), each.key())));
+        }
         return 0;
     }
 

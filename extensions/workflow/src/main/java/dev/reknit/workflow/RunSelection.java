@@ -28,7 +28,7 @@ public interface RunSelection {
     /** Returns the most recently started runs, newest first. */
     List<WorkflowRun> list(int limit);
 
-    /** Applies {@link WorkflowRun#retry}. */
+    /** Applies {@link WorkflowRun#retry}. Logs {@code WORKFLOW_RETRY_SKIPPED} for each run that needs to be forced. */
     long retry();
 
     /** Applies {@link WorkflowRun#cancel}. */

@@ -37,10 +37,19 @@ public interface WorkflowRun {
     /**
      * Resumes the run now. This skips a retry delay, but not a sleep or a wait for a message.
      *
-     * @throws IllegalStateException unless the run is waiting, is blocked, or has failed without compensating a step
+     * @throws IllegalStateException unless the run is waiting, is blocked, or has failed without compensating a step;
+     *     and if it needs {@link #forceRetry}
      */
     default void retry() {
         throw new UnsupportedOperationException("retry");
+    }
+
+    /**
+     * Like {@link #retry}, and confirms that the run may continue although something may have compensated it, such as
+     * the steps that a {@code catch} block has called after the failed step.
+     */
+    default void forceRetry() {
+        throw new UnsupportedOperationException("forceRetry");
     }
 
     /**

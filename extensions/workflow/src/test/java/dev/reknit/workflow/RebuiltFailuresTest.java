@@ -249,7 +249,7 @@ class RebuiltFailuresTest extends FolderFixture {
     }
 
     @Test
-    void exceptionOfSpring_keepsItsStatusHeadersAndBody_butNoCookie() throws Exception {
+    void exceptionOfSpring_keepsItsStatusHeadersAndBody() throws Exception {
         HttpHeaders headers = new HttpHeaders();
         headers.add("Retry-After", "5");
         headers.add("Set-Cookie", "session=1");
@@ -264,7 +264,7 @@ class RebuiltFailuresTest extends FolderFixture {
         assertThat(seen.getStatusCode()).isSameAs(HttpStatus.NOT_FOUND);
         assertThat(seen.getResponseBodyAsString()).isEqualTo("gone");
         assertThat(seen.getResponseHeaders().getFirst("retry-after")).isEqualTo("5");
-        assertThat(seen.getResponseHeaders().getFirst("Set-Cookie")).isNull();
+        assertThat(seen.getResponseHeaders().getFirst("Set-Cookie")).isEqualTo("session=1");
     }
 
     @Test
@@ -337,13 +337,13 @@ class RebuiltFailuresTest extends FolderFixture {
     }
 
     @Test
-    void urlAndAddress_areKeptWithoutCredentials() throws Exception {
+    void urlAndAddress_areKept() throws Exception {
         java.net.InetAddress address = java.net.InetAddress.getByAddress("shop", new byte[] {127, 0, 0, 1});
         List<Object> places =
                 List.of(java.net.URI.create("http://ann:secret@localhost/a").toURL(), address);
 
         assertThat(((Holding) recorded(new Holding(places))).value)
-                .hasToString("[http://ann:***@localhost/a, shop/127.0.0.1]");
+                .hasToString("[http://ann:secret@localhost/a, shop/127.0.0.1]");
     }
 
     @Test

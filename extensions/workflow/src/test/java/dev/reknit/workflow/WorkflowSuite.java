@@ -242,7 +242,9 @@ public abstract class WorkflowSuite extends StoreFixture {
             ledger.clear();
             return null;
         };
-        assertThatThrownBy(this::run).isInstanceOf(RefusedCallException.class).hasMessageContaining("@Step");
+        assertThatThrownBy(this::run)
+                .hasCauseInstanceOf(RefusedCallException.class)
+                .hasMessageContainingAll("is blocked", "@Step");
     }
 
     @Test

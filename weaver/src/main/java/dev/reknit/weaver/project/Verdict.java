@@ -5,10 +5,16 @@ import dev.reknit.weaver.ModuleDeclaration;
 import dev.reknit.weaver.RuntimePart;
 import dev.reknit.weaver.check.Problem;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Logs all problems of a project, then decides whether the build continues. Each instance is used once. */
 final class Verdict {
+    /** The warnings about code that earlier releases have accepted in a strict build. */
+    private static final Set<WeaveCode> ADVICE = EnumSet.of(
+            WeaveCode.STATE_MODULE_UNWOVEN, WeaveCode.WORKFLOW_FAILURES_UNDECLARED, WeaveCode.WORKFLOW_CALL_REJECTED);
+
     private final WovenProject project;
     private final WeaveOptions options;
     private final BuildTool tool;
@@ -27,8 +33,7 @@ final class Verdict {
         List<Problem> errors = project.report().problems(Problem.Severity.ERROR);
         List<Problem> warnings = new ArrayList<>();
         for (Problem each : project.report().problems(Problem.Severity.WARNING)) {
-            // A module without the setting state is supported, also in a strict build.
-            boolean fails = options.failOnWarning() && each.code() != WeaveCode.STATE_MODULE_UNWOVEN;
+            boolean fails = options.failOnWarning() && !ADVICE.contains(each.code());
             log(fails, each.line());
             if (fails) {
                 warnings.add(each);

@@ -16,7 +16,10 @@ class WorkflowBuildTest {
     private static final Build BUILD =
             Build.of("""
             package dev.reknit.workflow;
-            public class Workflows { public static void sleep(java.time.Duration time) {} }
+            public class Workflows {
+                public static void sleep(java.time.Duration time) {}
+                public static void start(Runnable call) {}
+            }
             """, """
             package dev.reknit.workflow;
             public class StepFailedException extends RuntimeException {}
@@ -76,6 +79,7 @@ class WorkflowBuildTest {
                 @Workflow void run() { nap(); }
                 void nap() { try { Workflows.sleep(Duration.ZERO); } finally { toString(); } }
             }
+            class Starts { @Workflow void run() { Workflows.start(null); } }
             class Opaque extends Exception { Opaque(Thread thread) { super(thread.getName()); } }
             class Thrower { @Step static void fail() throws Opaque {} }
             class Misses { @Workflow void run() throws Opaque { try { Thrower.fail(); } catch (StepFailedException e) {} } }
@@ -127,6 +131,7 @@ class WorkflowBuildTest {
         "Reference, ERROR, write a class",
         "Unsaveable, ERROR, the result is a java.lang.Thread",
         "Misses, WARNING, catches only StepFailedException from the step fail",
+        "Starts, WARNING, calls Workflows.start in its body",
         "InFinally, WARNING, keeps its thread during Workflows.sleep",
         "InMonitor, WARNING, keeps its thread during Workflows.sleep",
         "HelperInFinally, WARNING, keeps its thread during Workflows.sleep",

@@ -356,6 +356,14 @@ class PostgresWorkflowTest {
         }
     }
 
+    @Nested
+    class Failing extends dev.reknit.workflow.FailureSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareInVirtualTime(empty);
+        }
+    }
+
     private void shareInVirtualTime(Environment environment) {
         OrderNode.share(environment, direct, "1h");
         environment.configuration().set("reknit.store.default.url", url);

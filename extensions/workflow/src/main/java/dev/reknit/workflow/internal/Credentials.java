@@ -2,20 +2,17 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.internal.Redaction;
 import java.lang.reflect.Field;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Locale;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the credentials of a failed request out of its recorded exception. */
+/** Keeps a failed request out of its recorded exception, and masks the URLs that operators are shown. */
 final class Credentials {
     /** The requests of HTTP clients. Their URL, headers and body may all contain credentials. */
     private static final Set<String> REQUEST_TYPES = Set.of(
@@ -31,9 +28,6 @@ final class Credentials {
     /** An exception that has the URL and headers of its request in fields of their own. */
     private static final String WEB_CLIENT =
             "org.springframework.web.reactive.function.client.WebClientRequestException";
-
-    /** The headers that carry credentials, by RFC 9110 and RFC 6265. */
-    private static final Set<String> HEADERS = Set.of("authorization", "proxy-authorization", "cookie", "set-cookie");
 
     private static final Pattern URL = Pattern.compile("://(?:\\[[\\w:.]*+])?[^\\s\\]\"'<>]{1,8192}+");
 
@@ -51,36 +45,44 @@ final class Credentials {
                 && !field.getName().equals("method");
     }
 
-    static boolean isHeader(@Nullable Object key) {
-        return key instanceof String name && HEADERS.contains(name.toLowerCase(Locale.ROOT));
-    }
-
     /** Masks the passwords and tokens of the URLs in a message. */
     static String mask(String message) {
         return URL.matcher(message).replaceAll(url -> Matcher.quoteReplacement(Redaction.of(url.group())));
     }
 
-    /**
-     * Returns an object of a value that is being encoded, or a copy of a map without its credentials.
-     *
-     * @throws IllegalArgumentException if the credentials cannot be removed here
-     */
-    static Object remove(Object object) {
-        if (isRequest(object.getClass())) {
-            throw new IllegalArgumentException("a request");
+    /** Returns an exception for the log: the given one, or a substitute if its messages need masking. */
+    static Throwable mask(Throwable failure) {
+        return mask(failure, new IdentityHashMap<>());
+    }
+
+    private static Throwable mask(Throwable failure, Map<Throwable, Throwable> seen) {
+        Throwable known =
+                seen.putIfAbsent(failure, new Masked(failure.getClass().getName(), null));
+        if (known != null) {
+            return known;
         }
-        if (!(object instanceof Map<?, ?> map) || map.keySet().stream().noneMatch(Credentials::isHeader)) {
-            return object;
+        String text = failure.getClass().getName() + ": " + FailureReport.rawMessage(failure);
+        Throwable cause = failure.getCause() == null ? null : mask(failure.getCause(), seen);
+        List<Throwable> suppressed =
+                Stream.of(failure.getSuppressed()).map(each -> mask(each, seen)).toList();
+        Throwable shown = failure;
+        if (!mask(text).equals(text)
+                || !Objects.equals(cause, failure.getCause())
+                || !suppressed.equals(List.of(failure.getSuppressed()))) {
+            shown = new Masked(mask(text), cause);
+            shown.setStackTrace(failure.getStackTrace());
+            suppressed.forEach(shown::addSuppressed);
         }
-        if (map.getClass().getEnclosingClass() == Collections.class && map.size() > 1) {
-            return map; // This is a view, and its backing map is encoded next.
+        seen.put(failure, shown);
+        return shown;
+    }
+
+    /** Its message begins with the class of the original. */
+    private static final class Masked extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Masked(String message, @Nullable Throwable cause) {
+            super(message, cause);
         }
-        if (!(map instanceof HashMap<?, ?> || map instanceof TreeMap<?, ?>)
-                && map.getClass().getEnclosingClass() != Map.of().getClass().getEnclosingClass()) {
-            throw new IllegalArgumentException("a map with credentials");
-        }
-        Map<?, ?> copy = map instanceof SortedMap<?, ?> sorted ? new TreeMap<>(sorted) : new LinkedHashMap<>(map);
-        copy.keySet().removeIf(Credentials::isHeader);
-        return copy;
     }
 }

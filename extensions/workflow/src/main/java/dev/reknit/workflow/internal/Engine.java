@@ -284,7 +284,8 @@ final class Engine {
 
     /** Publishes an event with an exception, which the log prints with its stack trace. */
     void publish(Event event, @Nullable Throwable failure) {
-        new LoggedFailure(event, failure).during(() -> environment.publish(event, failure));
+        new LoggedFailure(event, failure == null ? null : Credentials.mask(failure))
+                .during(() -> environment.publish(event, failure));
     }
 
     void report(Throwable failure) {

@@ -230,8 +230,7 @@ public final class Engines {
             STARTED.set(outer);
         }
         if (started.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "Workflows.start has started nothing. Pass a call of a woven @Workflow method");
+            throw new Misuse.Argument("Workflows.start has started nothing. Pass a call of a woven @Workflow method");
         }
         return started.get(0);
     }
@@ -249,7 +248,7 @@ public final class Engines {
     /** Implements {@link Workflows#patched(String, boolean)}. */
     public static boolean patched(String name, boolean enabled) {
         if (isInvalidName(name)) {
-            throw new IllegalArgumentException("The name of a patch must have 1 to " + MAX_TOPIC
+            throw new Misuse.Argument("The name of a patch must have 1 to " + MAX_TOPIC
                     + " characters, and no control characters or unpaired surrogates. Use a constant");
         }
         return body("patched").patches.isPatched(name, enabled);
@@ -264,7 +263,7 @@ public final class Engines {
     private static Execution body(String method) {
         Execution execution = Execution.current();
         if (execution == null) {
-            throw new IllegalStateException("Workflows." + method
+            throw new Misuse.Place("Workflows." + method
                     + " is called outside of a workflow's body. Call it in a @Workflow method, between steps");
         }
         return execution;
@@ -284,7 +283,7 @@ public final class Engines {
 
     private static String checkedTopic(String name) {
         if (isInvalidName(name)) {
-            throw new IllegalArgumentException("The name of a message must have 1 to " + MAX_TOPIC
+            throw new Misuse.Argument("The name of a message must have 1 to " + MAX_TOPIC
                     + " characters, and no control characters or unpaired surrogates. Pass data in the payload");
         }
         return name;
@@ -328,7 +327,7 @@ public final class Engines {
     private static Served named(String name) {
         return served().filter(each -> each.operation.name().equals(name))
                 .max(Comparator.comparingInt(each -> each.operation.workflow().version()))
-                .orElseThrow(() -> new IllegalArgumentException("No workflow " + name
+                .orElseThrow(() -> new Misuse.Argument("No workflow " + name
                         + " is served. Use its name, by default Class.method, after Workflows.serve"));
     }
 

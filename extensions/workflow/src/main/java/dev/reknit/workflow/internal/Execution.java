@@ -10,15 +10,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +29,7 @@ final class Execution {
     private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
     private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
     private static final int MAX_CLAIMS = 5;
-    private static final int MAX_CAUSES = 20;
+
     private static final int MAX_RESUMPTIONS = 10_000;
     private static final byte[] EMPTY = {};
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
@@ -43,6 +39,7 @@ final class Execution {
     final Engine engine;
     final Waits waits;
     final Patches patches;
+    final Bugs bugs;
 
     /** The step whose attempt is executing. */
     volatile RunStore.@Nullable SlowStep step;
@@ -51,20 +48,11 @@ final class Execution {
     private final Operation workflow;
     private final boolean background;
 
-    /** The exceptions that steps have thrown into the body, with their records. */
-    private final Map<Throwable, StoredRecord> delivered = new IdentityHashMap<>(2);
-
-    /** The outcomes of the steps, from the first that has thrown a programming error. */
-    private final List<StoredRecord> sinceBug = new ArrayList<>();
-
     private final ReceivedValues received = new ReceivedValues();
 
     private Replay history = new Replay(List.of());
     private @Nullable BodyClock clock;
     private int position;
-
-    /** The position of the step whose programming error has ended the body; otherwise 0. */
-    private int blockingStep;
 
     private boolean entering;
     private boolean undoing;
@@ -102,6 +90,7 @@ final class Execution {
         cancelled = run.cancelled();
         waits = new Waits(this, workflow);
         patches = new Patches(this, run);
+        bugs = new Bugs(this, workflow);
     }
 
     /** Returns the execution of this thread; null outside of runs and within steps. */
@@ -171,7 +160,7 @@ final class Execution {
         boolean isRecorded = isNews
                 || (blocked
                         && last != null
-                        && (last.attempt() != patches.markOfBlock() || last.position() != blockingStep));
+                        && (last.attempt() != patches.markOfBlock() || last.position() != bugs.blockingStep()));
         // A fenced owner may have read the records of its successor.
         boolean owned = engine.release(run, isRecorded ? withBlockRecord(stop) : stop);
         if (owned && (isNews || (blocked && isRetried()))) {
@@ -197,7 +186,7 @@ final class Execution {
         }
         Throwable cause = stop.getCause();
         StoredRecord record = record(
-                blockingStep,
+                bugs.blockingStep(),
                 Kind.BLOCK,
                 stop.reason,
                 patches.markOfBlock(),
@@ -207,7 +196,7 @@ final class Execution {
     }
 
     private static byte[] report(Throwable failure) {
-        return FailureReport.of(failure, true).encode(null);
+        return FailureReport.of(failure, true).encode();
     }
 
     private void checkProgress() {
@@ -262,7 +251,10 @@ final class Execution {
             checkCancel();
             if (failure != null) {
                 checkOutcome(failure);
-                checkProgrammingError(failure, hasTimedOut);
+                // If the history continues, earlier code has begun to compensate the run, or the code does not fit.
+                if (history.isOver()) {
+                    bugs.check(failure, hasTimedOut);
+                }
             }
         } catch (Halt stop) {
             if (stop.state != RunState.CANCELLED) {
@@ -293,47 +285,6 @@ final class Execution {
         return outcome;
     }
 
-    /**
-     * Blocks the run if a bug has ended its body, because a compensation is irreversible. A body has no effects, so it is
-     * replayed automatically, whereas only an operator repeats a step.
-     *
-     * @param hasTimedOut whether a wait for a message has just timed out, so that {@code orElseThrow()} is deliberate
-     */
-    private void checkProgrammingError(Throwable failure, boolean hasTimedOut) {
-        // If the history continues, an earlier release has begun to compensate the run, or the code does not fit.
-        if (!history.isOver() || !ProgrammingErrors.includes(failure)) {
-            return;
-        }
-        StoredRecord ofStep = origin(failure);
-        if (ofStep != null) {
-            blockingStep = ofStep.position();
-            List<String> later = sinceBug.stream()
-                    .dropWhile(each -> each.index() != ofStep.index())
-                    .skip(1)
-                    .map(StoredRecord::name)
-                    .distinct()
-                    .toList();
-            String warning = later.isEmpty()
-                    ? ""
-                    : ", after which the body has called " + String.join(", ", later)
-                            + "; a retry does not reverse that";
-            throw block("the step " + ofStep.name() + " has thrown a programming error" + warning, failure);
-        }
-        if (!(hasTimedOut && failure instanceof NoSuchElementException)) {
-            throw misfit("its body has thrown a programming error", failure);
-        }
-    }
-
-    /** Returns the record of the step that has thrown an exception or one of its causes; null if no step has. */
-    private @Nullable StoredRecord origin(@Nullable Throwable failure) {
-        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .map(delivered::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-    }
-
     private byte[] encodeResult(@Nullable Object value) {
         try {
             return workflow.values.encode(value);
@@ -358,8 +309,8 @@ final class Execution {
         if (!history.isOver()) {
             throw mismatch("its end");
         }
-        StoredRecord ofStep = failure == null ? null : origin(failure);
-        StoredRecord last = record(0, Kind.END, ofStep == null ? "" : ofStep.name(), 0, failure, payload);
+
+        StoredRecord last = record(0, Kind.END, bugs.origin(failure), 0, failure, payload);
         long keep = state == RunState.FAILED && undos.isEmpty() ? Math.max(run.keep(), served.keepFailed) : run.keep();
         announce(last.index(), false);
         if (engine.simulated != null) {
@@ -381,12 +332,7 @@ final class Execution {
 
     /** Lets the body continue after a step. {@code failure} is the exception that the step threw, or null. */
     void continueAfterStep(StoredRecord outcome, @Nullable Throwable failure) {
-        if (failure != null) {
-            delivered.put(failure, outcome);
-        }
-        if (!sinceBug.isEmpty() || (failure != null && ProgrammingErrors.includes(failure))) {
-            sinceBug.add(outcome);
-        }
+        bugs.delivered(outcome, failure);
         Objects.requireNonNull(clock).enter(history.placeOf(position), outcome.time(), false);
     }
 
@@ -434,6 +380,10 @@ final class Execution {
     @Nullable
     StoredRecord takeSetAside(String name, Fingerprint arguments) {
         return undoing ? null : history.takeSetAside(name, arguments);
+    }
+
+    List<StoredRecord> records() {
+        return history.records();
     }
 
     int position() {

@@ -24,6 +24,7 @@ record FailureReport(String type, @Nullable String message, String trace) {
     private static final int TRACE = 4;
     private static final int SERIALIZED = 5;
     private static final int TREE = 6;
+    private static final int OMITTED = 7;
     private static final int MAX_INFLATED = 1 << 20;
     private static final int MAX_MESSAGE = 16_384;
     private static final int MAX_TRACE = 32_768;
@@ -97,8 +98,13 @@ record FailureReport(String type, @Nullable String message, String trace) {
         return Objects.toString(message, "");
     }
 
-    /** Returns the payload, with the encoded tree of the exception if there is one. */
-    byte[] encode(byte @Nullable [] tree) {
+    /** Returns a payload that has only the report. */
+    byte[] encode() {
+        return encode(null, "");
+    }
+
+    /** Returns the payload, with the encoded tree of the exception and the names of the fields that it lacks. */
+    byte[] encode(byte @Nullable [] tree, String omitted) {
         return Values.PLAIN.encode(new @Nullable Object[] {
             type,
             message,
@@ -106,8 +112,15 @@ record FailureReport(String type, @Nullable String message, String trace) {
             new LinkedHashMap<>(),
             deflate(trace.getBytes(StandardCharsets.UTF_8)),
             null,
-            tree == null ? null : deflate(tree)
+            tree == null ? null : deflate(tree),
+            omitted
         });
+    }
+
+    /** Returns the names of the fields that the recorded exception of a step lacks. */
+    static String omittedIn(StoredRecord failure) {
+        Object[] parts = Values.PLAIN.decodeArray(failure.payload(), Fingerprint.BYTES);
+        return parts.length > OMITTED ? (String) parts[OMITTED] : "";
     }
 
     /** Returns the encoded tree of the exception in a decoded payload; null if an earlier release wrote the payload. */

@@ -21,10 +21,12 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ final class FailureWriter {
     private static final int MAX_TRACE_BYTES = 256 << 10;
     private static final int MAX_MESSAGE = 65_536;
     private static final int MAX_DEPTH = 40;
+    private static final int MAX_OMITTED = 5;
 
     /** The bytes that each node counts in addition to its data, which limits the number of nodes. */
     private static final int NODE_BYTES = 64;
@@ -46,19 +49,25 @@ final class FailureWriter {
     /** The objects between the exception and the current value. A reference to one of them becomes null. */
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    private final Set<String> omitted = new LinkedHashSet<>();
     private Values values;
     private String message = "";
     private int bytesLeft = MAX_BYTES;
     private int traceBytesLeft = MAX_TRACE_BYTES;
 
-    private FailureWriter(Values ofStep) {
+    FailureWriter(Values ofStep) {
         this.ofStep = ofStep;
         values = ofStep;
     }
 
     /** Returns the tree of an exception that a step or workflow has thrown. */
-    static Object tree(Throwable failure, Values values) {
-        return Objects.requireNonNull(new FailureWriter(values).node(failure, Object.class, Set.of()));
+    Object tree(Throwable failure) {
+        return Objects.requireNonNull(node(failure, Object.class, Set.of()));
+    }
+
+    /** Names the first fields whose values the tree lacks. */
+    String omitted() {
+        return omitted.stream().limit(MAX_OMITTED).collect(Collectors.joining(", "));
     }
 
     /** Returns the node for a value that a variable of the given type holds; null if the value is left out. */
@@ -83,7 +92,7 @@ final class FailureWriter {
                 return isNamed(type) ? new Object[] {FailureParts.CLASS, type.getName()} : null;
             }
             if (value instanceof URL url) {
-                String text = Credentials.mask(url.toString());
+                String text = url.toString();
                 return fits(text.length()) ? new Object[] {FailureParts.URL, text} : null;
             }
             if (value instanceof InetAddress address) {
@@ -122,7 +131,7 @@ final class FailureWriter {
         Object own = type == NullPointerException.class ? failure.getMessage() : inherited.get(JdkFields.MESSAGE);
         inherited.remove(JdkFields.MESSAGE);
         Object text = own instanceof String given
-                ? node(Credentials.mask(FailureReport.cut(given, MAX_MESSAGE)), String.class, Set.of())
+                ? node(FailureReport.cut(given, MAX_MESSAGE), String.class, Set.of())
                 : null;
         Map<String, @Nullable Object> fields = fields(failure, type, Set.of());
         inherited.replaceAll((name, value) -> node(value, Object.class, Set.of()));
@@ -156,20 +165,22 @@ final class FailureWriter {
     /** Returns the value in the encoding of durable state; null if it cannot be written or read in that encoding. */
     private byte @Nullable [] encoded(Object value) {
         try {
-            byte[] bytes = values.encode(value, each -> Credentials.remove(checkLibraryObject(each)));
+            byte[] bytes = values.encode(value, this::checkLibraryObject);
             values.decode(bytes, 0);
-            // A value with a URL is taken apart, so that the URL's credentials are masked.
-            return new String(bytes, StandardCharsets.ISO_8859_1).contains(URL.class.getName()) ? null : bytes;
+            return bytes;
         } catch (RuntimeException | LinkageError unsupported) {
             return null;
         }
     }
 
     /**
-     * Rejects the objects that durable state would save as those of a library, but that must be taken apart. Durable
+     * Rejects requests, and the objects that durable state would save as those of a library, but that must be taken apart. Durable
      * state saves transient fields if the class is not serializable, and otherwise drops even the parts of the message.
      */
     private Object checkLibraryObject(Object object) {
+        if (Credentials.isRequest(object.getClass())) {
+            throw new IllegalArgumentException("a request");
+        }
         boolean isPlain =
                 !(object instanceof Collection<?> || object instanceof Map<?, ?> || object instanceof Saveable)
                         && !object.getClass().isArray()
@@ -204,9 +215,8 @@ final class FailureWriter {
                 return new Object[] {FailureParts.OBJECT, type.getName(), fields(value, type, declared)};
             }
             if (value instanceof Map<?, ?> map && variable.isAssignableFrom(LinkedHashMap.class)) {
-                Stream<?> entries = map.entrySet().stream()
-                        .filter(each -> !Credentials.isHeader(each.getKey()))
-                        .flatMap(each -> Stream.of(each.getKey(), each.getValue()));
+                Stream<?> entries = map.entrySet().stream().flatMap(each -> Stream.of(each.getKey(), each.getValue()));
+
                 return elements(List.of("map"), entries, Object.class, declared);
             }
             String kind = value instanceof Set<?> ? "set" : value instanceof Deque<?> ? "queue" : "list";
@@ -243,6 +253,9 @@ final class FailureWriter {
                     Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class);
             if (isTransient ? isInMessage(value) : !Credentials.isOfRequest(field)) {
                 nodes.put(name, node(value, field.getType(), FailureParts.declaredWith(declared, field)));
+            }
+            if (value != null && nodes.get(name) == null) {
+                omitted.add(field.getDeclaringClass().getSimpleName() + "." + field.getName());
             }
         });
         return nodes;

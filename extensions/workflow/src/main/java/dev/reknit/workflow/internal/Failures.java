@@ -19,7 +19,9 @@ final class Failures {
     private Failures() {}
 
     static byte[] encode(Throwable failure, Values values) {
-        return FailureReport.of(failure, true).encode(Values.PLAIN.encode(FailureWriter.tree(failure, values)));
+        FailureWriter writer = new FailureWriter(values);
+        byte[] tree = Values.PLAIN.encode(writer.tree(failure));
+        return FailureReport.of(failure, true).encode(tree, writer.omitted());
     }
 
     /**

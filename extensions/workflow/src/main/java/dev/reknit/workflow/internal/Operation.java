@@ -149,7 +149,7 @@ final class Operation {
         if (key instanceof String || key instanceof Number || key instanceof UUID || key instanceof Character) {
             return key.toString();
         }
-        throw new IllegalArgumentException("The @Key of " + workflow + " is "
+        throw new Misuse.Argument("The @Key of " + workflow + " is "
                 + (key == null ? "null" : "a " + key.getClass().getName())
                 + ". Pass a string, a number, a UUID or an enum constant");
     }

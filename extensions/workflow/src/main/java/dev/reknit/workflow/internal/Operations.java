@@ -5,6 +5,7 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,26 +89,26 @@ public final class Operations implements WorkflowsMXBean {
     public Changes applyToAll(Action action, Query query) {
         long changed = 0;
         long skipped = 0;
-        List<RunStore.Row> page = store.index().search(query, PAGE);
-        while (!page.isEmpty()) {
-            for (RunStore.Row row : page) {
-                StoredRun run = store.find(row.run().name(), row.run().key());
-                boolean selected = run != null
-                        && run.id().equals(row.run().id())
-                        && (query.state() == null || query.state() == run.state());
-                if (run != null && selected && tryToApply(action, run)) {
-                    changed++;
-                } else {
-                    skipped++;
-                }
+        for (RunStore.Row row : (Iterable<RunStore.Row>) selected(query)::iterator) {
+            StoredRun run = store.find(row.run().name(), row.run().key());
+            boolean selected = run != null
+                    && run.id().equals(row.run().id())
+                    && (query.state() == null || query.state() == run.state());
+            if (run != null && selected && tryToApply(action, run)) {
+                changed++;
+            } else {
+                skipped++;
             }
-            page = store.index()
-                    .search(
-                            query.following(
-                                    RunViews.of(page.get(page.size() - 1).run())),
-                            PAGE);
         }
         return new Changes(changed, skipped);
+    }
+
+    private Stream<RunStore.Row> selected(Query query) {
+        return Stream.iterate(store.index().search(query, PAGE), page -> !page.isEmpty(), page -> {
+                    Run last = RunViews.of(page.get(page.size() - 1).run());
+                    return store.index().search(query.following(last), PAGE);
+                })
+                .flatMap(List::stream);
     }
 
     private boolean tryToApply(Action action, StoredRun run) {
@@ -115,13 +116,17 @@ public final class Operations implements WorkflowsMXBean {
             apply(action, run);
             return true;
         } catch (IllegalStateException notAllowed) {
+            String risk = action == Action.RETRY ? riskOfRetry(run) : "";
+            if (!risk.isEmpty()) {
+                Environment.current().publish(WorkflowCode.WORKFLOW_RETRY_SKIPPED.with(run.name(), run.key(), risk));
+            }
             return false;
         }
     }
 
     void apply(Action action, StoredRun run) {
         switch (action) {
-            case RETRY -> retry(run);
+            case RETRY -> retry(run, false);
             case CANCEL -> cancel(run);
             case ABANDON -> abandon(run);
             case DELETE -> delete(run);
@@ -130,10 +135,43 @@ public final class Operations implements WorkflowsMXBean {
 
     @Override
     public void retry(String name, String key) {
-        retry(existing(name, key));
+        retry(existing(name, key), false);
     }
 
-    private void retry(StoredRun run) {
+    @Override
+    public void forceRetry(String name, String key) {
+        retry(existing(name, key), true);
+    }
+
+    @Override
+    public List<Run> needingForce(Query query) {
+        return selected(query)
+                .map(RunStore.Row::run)
+                .filter(each -> !riskOfRetry(each).isEmpty())
+                .map(RunViews::of)
+                .toList();
+    }
+
+    /** Returns why a retry of a run could continue past a compensation; empty if it cannot. */
+    private String riskOfRetry(StoredRun run) {
+        if (run.state() != RunState.BLOCKED) {
+            return "";
+        }
+        List<StoredRecord> history = store.index().records(run);
+        StoredRecord block = new Replay(history).lastBlock();
+        List<String> later =
+                block == null || block.position() == 0 ? List.of() : Bugs.stepsAfter(block.position(), history);
+        return later.isEmpty()
+                ? ""
+                : "After the failed step, its body has called " + String.join(", ", later)
+                        + ", which a retry does not reverse";
+    }
+
+    void retry(StoredRun run, boolean force) {
+        String risk = force ? "" : riskOfRetry(run);
+        if (!risk.isEmpty()) {
+            throw refusal(run, risk + ". Abandon the run, or confirm with --force or forceRetry.");
+        }
         int records = switch (run.state()) {
             case WAITING, BLOCKED -> ALL_RECORDS;
             case FAILED -> recordsBeforeFailure(run);

@@ -8,7 +8,10 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** The exceptions that indicate a bug in a body or step, rather than a decision to fail. */
+/**
+ * The exceptions that count as bugs in a workflow without {@code failOn}. The list is released behaviour, and must not
+ * change.
+ */
 final class ProgrammingErrors {
     private static final List<Class<?>> TYPES = List.of(
             NullPointerException.class,

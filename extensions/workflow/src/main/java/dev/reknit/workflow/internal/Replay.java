@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class Replay {
     private final List<StoredRecord> all;
 
+    /** The records that this execution has appended. */
+    private final List<StoredRecord> appended = new ArrayList<>();
+
     /** The records to replay. */
     private final List<StoredRecord> stored = new ArrayList<>();
 
@@ -32,13 +35,13 @@ final class Replay {
     private final Map<Integer, Integer> places = new HashMap<>();
 
     private int next = 1;
-    private int size;
+
     private int highestPosition;
     private boolean progressed;
 
     Replay(List<StoredRecord> all) {
         this.all = all;
-        size = all.size();
+
         for (StoredRecord each : all) {
             highestPosition = Math.max(highestPosition, each.position());
             if (each.kind() == Kind.RETRY) {
@@ -67,15 +70,15 @@ final class Replay {
         return new Replay(Stream.concat(all.stream(), Stream.of(record)).toList());
     }
 
-    /** Returns all records of earlier executions. */
+    /** Returns all records, with those of this execution. */
     List<StoredRecord> records() {
-        return all;
+        return Stream.concat(all.stream(), appended.stream()).toList();
     }
 
     /** Returns the last record if it has blocked the run, and this execution has appended none; otherwise null. */
     @Nullable
     StoredRecord lastBlock() {
-        StoredRecord last = all.isEmpty() || size > all.size() ? null : all.get(all.size() - 1);
+        StoredRecord last = all.isEmpty() || !appended.isEmpty() ? null : all.get(all.size() - 1);
         return last != null && last.kind() == Kind.BLOCK ? last : null;
     }
 
@@ -143,6 +146,11 @@ final class Replay {
         return !places.isEmpty();
     }
 
+    /** Returns whether a record shows that the body has acted on something outside of its run. */
+    static boolean hasEffects(StoredRecord record) {
+        return isOfStep(record) || record.kind() == Kind.UNSAVED;
+    }
+
     private static boolean isOfStep(StoredRecord record) {
         return record.position() > 0 && (isOutcome(record) || record.kind() == Kind.ATTEMPT);
     }
@@ -196,18 +204,18 @@ final class Replay {
 
     /** Returns the number of records, which is the index of the next new one. */
     int size() {
-        return size;
+        return all.size() + appended.size();
     }
 
     void appended(StoredRecord record) {
-        size++;
+        appended.add(record);
         progressed |= record.kind() != Kind.CLOCK;
     }
 
     /** Returns the record with which the run was blocked before, for the same reason and without progress since. */
     @Nullable
     StoredRecord sameBlock(String reason) {
-        for (int i = size - 1; i > 0 && i < all.size() && all.get(i).kind() == Kind.BLOCK; i--) {
+        for (int i = size() - 1; i > 0 && i < all.size() && all.get(i).kind() == Kind.BLOCK; i--) {
             if (all.get(i).name().equals(reason)) {
                 return all.get(i);
             }

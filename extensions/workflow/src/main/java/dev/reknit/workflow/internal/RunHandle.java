@@ -44,7 +44,7 @@ final class RunHandle implements WorkflowRun {
     static WorkflowException unfinished(StoredRun run, RunState state, String reason, @Nullable Throwable cause) {
         String what = switch (state) {
             case BLOCKED ->
-                "is blocked: " + reason
+                "is blocked: " + reason + (cause != null && Misuse.is(cause) ? ": " + cause.getMessage() : "")
                         + (Halt.isRetriedAutomatically(reason)
                                 ? ". It continues by itself once its code is restored or fixed"
                                 : ". Retry, cancel or abandon it with reknit runs");
@@ -127,6 +127,12 @@ final class RunHandle implements WorkflowRun {
     @Override
     public void retry() {
         new Operations(store).apply(Action.RETRY, current());
+        engine.wake(name());
+    }
+
+    @Override
+    public void forceRetry() {
+        new Operations(store).retry(current(), true);
         engine.wake(name());
     }
 

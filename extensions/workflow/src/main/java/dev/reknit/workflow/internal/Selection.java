@@ -19,7 +19,7 @@ record Selection(
     @Override
     public RunSelection named(String workflow) {
         if (workflow.isEmpty()) {
-            throw new IllegalArgumentException("The name of the workflow is empty. Omit named() to select all");
+            throw new Misuse.Argument("The name of the workflow is empty. Omit named() to select all");
         }
         return new Selection(engines, workflow, state, keyPart, since);
     }
@@ -46,7 +46,7 @@ record Selection(
     @Override
     public List<WorkflowRun> list(int limit) {
         if (limit < 0) {
-            throw new IllegalArgumentException("The limit is " + limit + ". Pass 0 or more");
+            throw new Misuse.Argument("The limit is " + limit + ". Pass 0 or more");
         }
         Query query = query(true);
         return engines.stream()

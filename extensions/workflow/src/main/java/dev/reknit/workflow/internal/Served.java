@@ -64,7 +64,8 @@ final class Served {
     RunHandle begin(@Nullable Object[] arguments, boolean direct) {
         boolean execute = direct && engine.settings.executes();
         String key = operation.key(arguments);
-        byte[] payload = operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true});
+        byte[] payload =
+                Misuse.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));
         Object[] copy = arguments(payload); // Fails before anything is stored if the arguments cannot be read back.
         long now = engine.store.now();
         StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
@@ -156,7 +157,7 @@ final class Served {
     /** Sends a message to the run with a key. */
     Delivery send(String key, String topic, Object payload, String id) {
         Values values = operation.valuesOf(payload.getClass());
-        byte[] bytes = values.encode(payload);
+        byte[] bytes = Misuse.checking(() -> values.encode(payload));
         values.decode(bytes, 0); // Fails before anything is stored if the payload cannot be read back.
         long now = engine.store.now();
         String name = operation.name();

@@ -74,7 +74,7 @@ final class StepCall implements DurableAttempts {
     static String currentKey() {
         StepCall step = CURRENT.get();
         if (step == null) {
-            throw new IllegalStateException(
+            throw new Misuse.Place(
                     "Workflows.stepKey() is called outside of a run's step. Call it in a @Step method that a @Workflow calls");
         }
         return step.execution.run.id() + "-" + Math.abs(step.position);
@@ -115,7 +115,7 @@ final class StepCall implements DurableAttempts {
             count(record);
             due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES);
         }
-        if (setAside != null && !isProgrammingError(setAside)) {
+        if (setAside != null && !isBug(setAside)) {
             outcome = execution.append(execution.copy(setAside));
             return false;
         }
@@ -137,9 +137,9 @@ final class StepCall implements DurableAttempts {
                 || (execution.isLive() && execution.isRetried() && !execution.isCancelled() && !operation.atomic);
     }
 
-    private boolean isProgrammingError(StoredRecord record) {
+    private boolean isBug(StoredRecord record) {
         return record.kind() == Kind.FAILURE
-                && ProgrammingErrors.includes((Throwable) Objects.requireNonNull(decode(record)));
+                && execution.bugs.includes((Throwable) Objects.requireNonNull(decode(record)));
     }
 
     private void count(StoredRecord attempt) {
@@ -264,7 +264,7 @@ final class StepCall implements DurableAttempts {
         byte[] report = failure == null
                 ? new byte[0]
                 : FailureReport.of(failure, !failure.getClass().getName().equals(lastError))
-                        .encode(null);
+                        .encode();
         return ByteBuffer.allocate(Long.BYTES + report.length)
                 .putLong(due)
                 .put(report)

@@ -57,6 +57,11 @@ public enum WorkflowCode implements Condition {
             "run skips a patch, because it was interrupted where older code may have begun a step",
             "workflow key patch",
             "check whether this run needs the change"),
+    WORKFLOW_RETRY_SKIPPED(
+            Severity.WARN,
+            "bulk retry skips a run that may have been compensated",
+            "workflow key reason",
+            "abandon it, or force its retry"),
     WORKFLOW_REPLAYED_OFTEN(
             Severity.WARN,
             "run approaches the limit of resumptions",

@@ -1,5 +1,7 @@
 package dev.reknit.workflow.internal;
 
+import java.util.List;
+
 /**
  * Operates the runs of a store. An action that a run's state does not allow throws {@link IllegalStateException}.
  *
@@ -8,6 +10,16 @@ package dev.reknit.workflow.internal;
 public interface WorkflowsMXBean extends RunReader {
     /** Resumes a run that waits for an attempt, is blocked, or has failed without compensating a step. */
     void retry(String name, String key);
+
+    /** Retries a run even if it may have been compensated. Earlier releases ask for no such confirmation. */
+    default void forceRetry(String name, String key) {
+        retry(name, key);
+    }
+
+    /** Returns the runs that match a query, and that only {@link #forceRetry} resumes. */
+    default List<Run> needingForce(Query query) {
+        return List.of();
+    }
 
     /** Ends a run after compensating its steps. */
     void cancel(String name, String key);

@@ -33,7 +33,9 @@ public enum WeaveCode implements Condition {
     STATE_MODULE_UNWOVEN("module of the state is not woven"),
     STATE_BY_PACKAGE("class is woven as state because of its package"),
     STATE_MAY_BE_UNSAVEABLE("state may hold a value that cannot be saved"),
-    JOURNAL_LOGS_CALLS("durable class logs calls instead of effects");
+    JOURNAL_LOGS_CALLS("durable class logs calls instead of effects"),
+    WORKFLOW_FAILURES_UNDECLARED("workflow with undo methods does not declare failOn"),
+    WORKFLOW_CALL_REJECTED("body of a workflow makes a call that blocks its run");
 
     @SuppressWarnings(
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.

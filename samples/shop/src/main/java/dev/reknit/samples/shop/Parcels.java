@@ -20,6 +20,15 @@ class Parcels {
 
     record Payment(int cents) {}
 
+    /** Fails a run, which unpacks its parcel. Any other exception blocks the run until it is fixed. */
+    static final class Unpaid extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Unpaid(String message) {
+            super(message);
+        }
+    }
+
     Parcels(JdbcClient database) {
         this.database = database;
     }
@@ -28,14 +37,13 @@ class Parcels {
      * Ships an order once it is paid. While waiting for the payment, the workflow run holds no thread and survives
      * restarts.
      */
-    @Workflow(name = WORKFLOW, keep = "1h")
+    @Workflow(name = WORKFLOW, keep = "1h", failOn = Unpaid.class)
     void ship(@Key String order, int cents) {
         pack(order);
         Payment payment = Workflows.receive(PAYMENT, Payment.class, PAYMENT_TERM)
-                .orElseThrow(
-                        () -> new IllegalStateException("no payment within " + PAYMENT_TERM.toMinutes() + " minutes"));
+                .orElseThrow(() -> new Unpaid("no payment within " + PAYMENT_TERM.toMinutes() + " minutes"));
         if (payment.cents() < cents) {
-            throw new IllegalStateException("paid " + payment.cents() + " of " + cents + " cents");
+            throw new Unpaid("paid " + payment.cents() + " of " + cents + " cents");
         }
         dispatch(order);
     }

@@ -70,6 +70,13 @@ public final class RecordedMethods {
         return method != null && new RecordedMethods(subject.type(), subject.index()).step(method) != null;
     }
 
+    /** Returns whether a step has an undo method. */
+    static boolean hasUndo(Subject step) {
+        AnnotationModel annotation = new RecordedMethods(step.type(), step.index()).step(step.guarded());
+        return annotation != null
+                && !annotation.values().getOrDefault("undo", "").equals("");
+    }
+
     /**
      * Returns the annotation that makes a method a step, or null if the method is not a step. For an undo method,
      * returns an annotation without values.

@@ -27,6 +27,7 @@ final class WorkflowBodyCheck {
     private static final int MAX_THREAD_WAIT_SECONDS = 10;
 
     private static final Set<String> WAITS = Set.of("sleep", "receive");
+    private static final Set<String> REJECTED = Set.of("start", "send", "stepKey");
 
     private static final Pattern MUTATORS =
             Pattern.compile("(add|put|remove|retain|replace|offer|poll|compute|set|getAnd|increment|decrement).*"
@@ -49,7 +50,15 @@ final class WorkflowBodyCheck {
         checkWaits();
         checkHandlers();
         checkFields();
+        checkFailOn();
         for (Access each : body) {
+            if (each.use.owner().equals(WorkflowCalls.WORKFLOWS) && REJECTED.contains(each.use.name())) {
+                problems.warning(
+                        WeaveCode.WORKFLOW_CALL_REJECTED,
+                        subject,
+                        "calls Workflows." + each.use.name()
+                                + " in its body, which blocks the run; move that into a step");
+            }
             if (!each.use.isField()
                     && !Outside.place(each.use.owner(), each.use.name()).isEmpty()) {
                 problems.warning(
@@ -58,6 +67,21 @@ final class WorkflowBodyCheck {
                         "repeats " + each.use.name() + " in each replay; move that into a step");
             }
         }
+    }
+
+    private void checkFailOn() {
+        if (subject.annotation().isWritten("failOn")) {
+            return;
+        }
+        body.stream()
+                .flatMap(each -> calls.step(each).stream())
+                .filter(RecordedMethods::hasUndo)
+                .findFirst()
+                .ifPresent(step -> problems.warning(
+                        WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
+                        subject,
+                        "would undo " + step.guarded().name()
+                                + " after a bug too; list the exceptions that fail a run in failOn"));
     }
 
     private void checkWaits() {

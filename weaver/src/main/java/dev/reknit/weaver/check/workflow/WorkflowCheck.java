@@ -46,6 +46,9 @@ public final class WorkflowCheck implements Check {
         if (concurrency < 0 || concurrency > MAX_CONCURRENCY) {
             problems.error(subject, "concurrency", concurrency, "0 to " + MAX_CONCURRENCY, "is out of range");
         }
+        if (subject.annotation().isWritten("failOn") && subject.annotation().isDefault("failOn")) {
+            problems.error(subject, "has an empty failOn; list the exceptions that fail a run");
+        }
         if (method.keys().size() > 1) {
             problems.error(subject, "has several @Key parameters; keep one");
         }

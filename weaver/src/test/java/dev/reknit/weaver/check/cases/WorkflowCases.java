@@ -27,7 +27,7 @@ final class WorkflowCases {
     private WorkflowCases() {}
 
     static class Right {
-        @Workflow(name = "order", version = 2, keep = "7d")
+        @Workflow(name = "order", version = 2, keep = "7d", failOn = IllegalStateException.class)
         String place(@Key String order) {
             return reserve(order);
         }
@@ -40,6 +40,18 @@ final class WorkflowCases {
 
         @Retry(delay = 3_600_000)
         void release(String order, Optional<String> hold) {}
+    }
+
+    static class Undeclared {
+        @Workflow
+        @Expect("warning: @Workflow: would undo reserve after a bug too; list the exceptions that fail a run in failOn")
+        void place(String order) {
+            new Right().reserve(order);
+        }
+
+        @Workflow(failOn = {})
+        @Expect("error: @Workflow: has an empty failOn; list the exceptions that fail a run")
+        void empty() {}
     }
 
     static class Wrong {
