@@ -13,6 +13,9 @@ module dev.reknit.durable {
 
     exports dev.reknit.runtime.atomic;
     exports dev.reknit.runtime.durable;
+    exports dev.reknit.runtime.durable.check to
+            dev.reknit.testkit,
+            dev.reknit.workflow;
     exports dev.reknit.runtime.durable.shared to
             dev.reknit.jdbc;
     exports dev.reknit.runtime.encoding;

@@ -30,6 +30,11 @@ final class Help {
                             "Checks every byte of a store or a backup repository",
                             "data/store",
                             "/mnt/backups"),
+                    entry(
+                            "check",
+                            "Checks that a build can recover a store",
+                            "data/store --class-path target/app.jar",
+                            "/mnt/backups --class-path target/classes --accept unread:com.acme.Cart.coupon"),
                     entry("repair", "Makes a damaged store usable again", "data/store --from /mnt/backups"),
                     entry("copy", "Makes a verified copy", "data/store store-copy"),
                     entry("compact", "Frees disk space in a running application's stores", "4711"),

@@ -3,6 +3,7 @@ package dev.reknit.cli;
 import dev.reknit.cli.command.BackupCommand;
 import dev.reknit.cli.command.BackupsCommand;
 import dev.reknit.cli.command.BreakerCommand;
+import dev.reknit.cli.command.CheckCommand;
 import dev.reknit.cli.command.CheckpointCommand;
 import dev.reknit.cli.command.ClusterCommand;
 import dev.reknit.cli.command.CompactCommand;
@@ -68,6 +69,7 @@ import picocli.CommandLine.ScopeType;
             DoubtsCommand.class,
             RunsCommand.class,
             VerifyCommand.class,
+            CheckCommand.class,
             RepairCommand.class,
             CopyCommand.class,
             CompactCommand.class,

@@ -1,5 +1,6 @@
 package dev.reknit.cli.exit;
 
+import dev.reknit.runtime.durable.check.BuildException;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.store.StoreException;
@@ -40,6 +41,7 @@ public final class FailureText {
         }
         if (failure instanceof StoreException
                 || failure instanceof StateReadException
+                || failure instanceof BuildException
                 || failure instanceof LocationException
                 || failure instanceof CannotException) {
             return String.valueOf(failure.getMessage());

@@ -76,7 +76,8 @@ class ArchitectureTest {
             "lifecycle",
             "backup commands compaction monitor outbox replica restore shared",
             "registry",
-            "");
+            "",
+            "check");
 
     private static final String ENCODING = RUNTIME + "encoding";
 

@@ -11,6 +11,7 @@ import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.durable.registry.SubclassKind;
 import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.internal.Internal;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,8 @@ public final class DurableGate {
      *
      * @throws IllegalArgumentException if the class is not durable
      */
-    static DurableClass type(Class<?> type) {
+    @Internal
+    public static DurableClass type(Class<?> type) {
         try {
             Class<?> unused = Class.forName(type.getName(), true, type.getClassLoader());
         } catch (ClassNotFoundException hidden) {

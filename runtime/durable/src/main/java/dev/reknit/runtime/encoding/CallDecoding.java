@@ -20,7 +20,12 @@ public final class CallDecoding {
 
     /** Creates a decoder that may instantiate the given types. */
     public CallDecoding(StateTypes types) {
-        graph = new ObjectLoader(types);
+        this(new ObjectLoader(types));
+    }
+
+    @Internal
+    public CallDecoding(ObjectLoader graph) {
+        this.graph = graph;
     }
 
     private record Known(CallShape today, StoredClass shape) {}

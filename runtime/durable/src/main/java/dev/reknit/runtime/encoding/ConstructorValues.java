@@ -540,6 +540,10 @@ public final class ConstructorValues {
                     new Name(name.owner, name.field, name.index - reversals),
                     from.graph().types(),
                     from.graph().constructed());
+            Object substitute = value == null ? from.graph().substitute(name) : null;
+            if (substitute != null) {
+                return substitute;
+            }
             if (value == null) {
                 throw new StateReadException(
                         "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field

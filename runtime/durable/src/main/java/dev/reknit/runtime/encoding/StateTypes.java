@@ -124,7 +124,8 @@ public final class StateTypes {
     }
 
     /** Returns whether a name is that of the durable class, or of one of its superclasses. */
-    boolean isRoot(String name) {
+    @Internal
+    public boolean isRoot(String name) {
         return root != null
                 && FieldsSerializer.levels(root).stream()
                         .anyMatch(each -> each.getName().equals(name));
@@ -212,8 +213,8 @@ public final class StateTypes {
     }
 
     /** Returns the allowed class with a name or a former name; null if there is none. */
-    @Nullable
-    Class<?> named(String name) {
+    @Internal
+    public @Nullable Class<?> named(String name) {
         Class<?> known = byName.get(name);
         if (known != null) {
             return known;

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,16 @@ import org.jspecify.annotations.Nullable;
 public final class ReplayException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    private final String reason;
+
     public ReplayException(long position, String method, String reason, @Nullable Throwable cause) {
         super((position == 0 ? "" : "at position " + position + " of the journal, ") + method + ": " + reason, cause);
+        this.reason = reason;
+    }
+
+    /** Returns the message without the position and the method. */
+    @Internal
+    public String reason() {
+        return reason;
     }
 }

@@ -41,6 +41,8 @@ public final class Durables {
     @GuardedBy("this")
     private boolean closesWithStores;
 
+    private volatile boolean isDetached;
+
     private Durables(Environment environment) {
         this.environment = environment;
         this.hazards = new ReplayHazards(environment);
@@ -57,7 +59,7 @@ public final class Durables {
      * @throws IllegalStateException if another object has its identity
      */
     public void constructed(Object self, DurableClass type) {
-        if (!StandIn.takes(self, type)) {
+        if (!isDetached && !StandIn.takes(self, type)) {
             hazards.check(type.type(), homes.isReplicated(type));
             admit(new NewObject(self, type, type.identityOf(self)));
         }
@@ -72,6 +74,11 @@ public final class Durables {
         hazards.check(type.type(), false);
         Object primary = replicas.primary().self();
         admit(new NewObject(primary, type, type.identityOf(primary), false, replicas::begin));
+    }
+
+    /** From now on, new objects join no store. For tools that run the static initializers of an application. */
+    public void detach() {
+        isDetached = true;
     }
 
     private void admit(NewObject object) {

@@ -63,7 +63,7 @@ final class AssignedFinals {
         this.afterFinals = afterFinals;
     }
 
-    private static boolean isGenerated(Field field) {
+    static boolean isGenerated(Field field) {
         return NAMES.get(field.getDeclaringClass()).contains(field.getName());
     }
 

@@ -98,13 +98,22 @@ public final class ObjectLoader implements ReadContext {
     private final BitSet lenientSlots = new BitSet();
 
     /** Whether {@link dev.reknit.AfterRecovery} methods are called. */
-    private boolean notifies = true;
+    private boolean notifies;
     /** The slots that are preserved as stored bytes, although their class is known. */
     private final BitSet opaque = new BitSet(0);
 
     private final UnknownParts unknown;
 
+    /** Null unless the objects are read only to check them. */
+    private final @Nullable ReadRehearsal rehearsal;
+
     public ObjectLoader(StateTypes types) {
+        this(types, null);
+    }
+
+    ObjectLoader(StateTypes types, @Nullable ReadRehearsal rehearsal) {
+        this.rehearsal = rehearsal;
+        this.notifies = rehearsal == null;
         this.types = types;
         this.unknown = new UnknownParts(stored, types, this::canResolve);
     }
@@ -167,7 +176,7 @@ public final class ObjectLoader implements ReadContext {
         return values;
     }
 
-    private void prepare(Object durable) {
+    void prepare(Object durable) {
         types.admit(stored.classes());
         for (StoredClass each : stored.classes()) {
             if (each.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
@@ -237,6 +246,16 @@ public final class ObjectLoader implements ReadContext {
     @Override
     public Map<ConstructorValues.Name, Object> constructed() {
         return constructed;
+    }
+
+    @Override
+    public @Nullable Object substitute(ConstructorValues.Name name) {
+        return rehearsal == null ? null : rehearsal.substitute(name);
+    }
+
+    /** Returns whether an object was created from its record, rather than by a constructor of the application. */
+    boolean isFromRecord(int slot) {
+        return underWay.get(slot) && !given.get(slot) && slots.objects[slot] != null;
     }
 
     private boolean canResolve(StoredClass type, ByteInput in) {
@@ -452,7 +471,11 @@ public final class ObjectLoader implements ReadContext {
                 .find(
                         declared,
                         key == null ? null : key instanceof Enum<?> constant ? constant.name() : key.toString());
-        refill(slots.number(slot), owner);
+        if (rehearsal == null) {
+            refill(slots.number(slot), owner);
+        } else {
+            rehearsal.restoreOwner(slot, owner);
+        }
         return owner;
     }
 

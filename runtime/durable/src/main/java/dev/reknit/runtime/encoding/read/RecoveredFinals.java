@@ -341,7 +341,7 @@ final class RecoveredFinals {
         set(field, holder, recovered);
     }
 
-    private static void set(Field field, Object holder, @Nullable Object value) {
+    static void set(Field field, Object holder, @Nullable Object value) {
         Class<?> type = field.getType();
         if (value == null ? type.isPrimitive() : !type.isPrimitive() && !type.isInstance(value)) {
             throw new StateReadException("The saved state has "

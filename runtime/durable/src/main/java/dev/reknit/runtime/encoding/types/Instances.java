@@ -68,7 +68,7 @@ public final class Instances {
     }
 
     /** Returns an object whose fields are all null, 0 or false. */
-    static Object blank(Class<?> type) {
+    public static Object blank(Class<?> type) {
         return create(BLANK.get(type));
     }
 

@@ -25,6 +25,10 @@ public interface ReadContext {
     /** Returns the comparators and clocks that the root's constructor has set. */
     Map<ConstructorValues.Name, Object> constructed();
 
+    /** Returns a substitute for a comparator or clock whose name cannot be resolved; null to reject the state. */
+    @Nullable
+    Object substitute(ConstructorValues.Name name);
+
     /** Returns the serializer of a stored class. A missing class is accepted only in a removed field. */
     Serializer serializer(StoredClass type);
 

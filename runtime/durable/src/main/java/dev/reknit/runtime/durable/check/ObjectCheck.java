@@ -1,0 +1,183 @@
+package dev.reknit.runtime.durable.check;
+
+import dev.reknit.OnDivergence;
+import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.format.EncodedRecords;
+import dev.reknit.runtime.durable.format.LoggedCheckpoints;
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.RecoveryRule;
+import dev.reknit.runtime.encoding.CallDecoding;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.read.ReadRehearsal;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.types.Difference;
+import dev.reknit.runtime.encoding.types.Difference.Effect;
+import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
+import dev.reknit.runtime.journal.Identities;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.ReplayException;
+import dev.reknit.runtime.journal.commands.EntryInvoker;
+import dev.reknit.runtime.journal.commands.Replay;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the steps of recovery for one object, but runs neither its constructor nor its pending calls. Not thread-safe.
+ */
+final class ObjectCheck {
+    private final DurableClass type;
+    private final StateTypes types;
+    private final Set<Difference> found = new LinkedHashSet<>();
+    private ReadRehearsal state;
+    private @Nullable ReadRehearsal arguments;
+    private @Nullable CallDecoding decoding;
+    private List<DeclaredMethod> methods = List.of();
+    private List<EntryInvoker> invokers = List.of();
+
+    ObjectCheck(DurableClass type) {
+        this.type = type;
+        this.types = type.types().with(Claimants::blank);
+        this.state = new ReadRehearsal(types, found::add);
+    }
+
+    /**
+     * Reads the state into a blank instance, matches the pending calls, and returns the differences.
+     *
+     * @throws StoreException if data of the object is missing
+     * @throws BuildException if a class cannot be loaded
+     */
+    Set<Difference> run(Object blank, ObjectSource source, Store store) {
+        try {
+            long position = load(blank, source, store);
+            LoggedObject logged = source.logged();
+            if (logged != null && logged.last() > position) {
+                source.read(position, JournalRecord.reader(record -> match(record, logged)));
+            }
+        } catch (StateReadException rejected) {
+            requireLoadable(state);
+            reject(rejected);
+        }
+        state.reportClasses();
+        return found;
+    }
+
+    private long load(Object blank, ObjectSource source, Store store) {
+        RecoveryRule.Base base = source.base();
+        source.read(base, this::decode);
+        LoggedCheckpoints newer = new LoggedCheckpoints(
+                source.logged(), base, () -> state = new ReadRehearsal(types, found::add), this::decode);
+        newer.read(source, store);
+        if (!source.isRecoverableFrom(base) || newer.gap() != 0) {
+            throw new StoreException(
+                    "The store in " + store + " is damaged: a checkpoint of " + type.identityIfAny(blank)
+                            + " is missing. See: reknit verify",
+                    null);
+        }
+        if (base.hasState() || newer.isAny()) {
+            state.fill(blank, newer.isAny() ? newer.root() : base.root());
+            Set<String> collapsed = state.loader().collapsed;
+            if (!collapsed.isEmpty()) {
+                report(
+                        type.onDivergence() == OnDivergence.REFUSE ? Effect.REJECTED : Effect.UNREAD,
+                        "Entries of a " + String.join(", ", collapsed) + " are lost, because their keys are equal now"
+                                + " or are not found. Restore the former equals, hashCode or comparator.");
+            }
+        }
+        return newer.position();
+    }
+
+    private void decode(int kind, byte[] record) {
+        if (kind == EncodedRecords.CLUSTER_CALL) {
+            report(Effect.UNCHECKED, "The calls that a cluster has logged after the state were not examined.");
+        } else {
+            state.loader().record(kind, record);
+        }
+    }
+
+    private void match(JournalRecord record, LoggedObject logged) {
+        if (record instanceof JournalRecord.Declared declared && declared.object() == logged.number()) {
+            methods = declared.declaration().methods();
+            invokers = methods.stream()
+                    .map(each -> EntryInvoker.of(each, type.methods()))
+                    .toList();
+            if (decoding == null || declared.declaration().isAnew()) {
+                arguments = new ReadRehearsal(types, found::add);
+                decoding = new CallDecoding(arguments.loader());
+            }
+            decoding.classes(declared.classes());
+        } else if (record instanceof JournalRecord.Call call
+                && call.object() == logged.number()
+                && !logged.isAborted(call.position())) {
+            match(call);
+        }
+    }
+
+    private void match(JournalRecord.Call call) {
+        if (decoding == null || arguments == null || call.method() >= invokers.size()) {
+            throw new StateReadException("The journal has no declaration of the method at position " + call.position()
+                    + ". Restore the damaged or missing files from a copy.");
+        }
+        EntryInvoker invoker = invokers.get(call.method());
+        String subject = type.name() + '.' + methods.get(call.method()).name();
+        ByteBuffer data = call.arguments();
+        try {
+            Map<Integer, Long> numbers = call.hasReturned() ? Identities.read(data) : Map.of();
+            Map<Integer, Object> known = Identities.find(numbers, state::find, call.position(), invoker);
+            var unused = Replay.method(call.position(), invoker);
+            byte[] bytes = JournalRecord.bytes(data);
+            invoker.generic()
+                    .convert(
+                            decoding.arguments(bytes, 0, bytes.length, invoker.stored(), invoker.today(), known),
+                            known.values());
+            arguments.reportClasses();
+            found.add(new Difference(
+                    Effect.UNCHECKED, subject, "Pending calls fit the method, but were not replayed."));
+        } catch (ReplayException | StateReadException impossible) {
+            requireLoadable(arguments);
+            String reason = impossible instanceof ReplayException replay
+                    ? replay.reason() + '.'
+                    : "its arguments cannot be read: " + impossible.getMessage();
+            found.add(new Difference(
+                    Effect.UNREPLAYABLE,
+                    subject,
+                    "A pending call of " + invoker.entry() + " is rejected: " + reason
+                            + " Or shut the former version down cleanly."));
+        }
+    }
+
+    /** Recovery treats a class that fails to load like a removed one, but here the class path is the likely cause. */
+    private void requireLoadable(ReadRehearsal read) {
+        for (StoredClass each : read.loader().stored().classes()) {
+            try {
+                var unused = Class.forName(each.descriptor.name(), false, type.type().getClassLoader())
+                        .getDeclaredFields();
+            } catch (ClassNotFoundException removed) {
+                continue;
+            } catch (LinkageError failure) {
+                throw BuildException.notLoaded(each.descriptor.name(), failure);
+            }
+        }
+    }
+
+    private void reject(StateReadException failure) {
+        report(
+                Effect.REJECTED,
+                failure.getMessage()
+                        + (failure.getCause() instanceof NullPointerException
+                                ? " If that code reads a field that only the constructor of a durable class sets, it"
+                                        + " fails only in this check."
+                                : ""));
+    }
+
+    private void report(Effect effect, String text) {
+        found.add(new Difference(effect, type.name(), text));
+    }
+}

@@ -1,0 +1,127 @@
+package dev.reknit.runtime.durable.check;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.PackCursor;
+import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.internal.ForwardingFolder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.Verification;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects of an intact store, through the index that recovery uses. Its memory grows with the journal, and not with
+ * the packs. Not thread-safe.
+ */
+final class ReadOnlyStore implements AutoCloseable {
+    private static final int PAGE = 10_000;
+
+    /** A write in progress can look like damage, but only real damage looks the same each time. */
+    private static final int MAX_LOOKS = 5;
+
+    private final StoreView view;
+    private final StoreIndex index;
+    private final Packs packs;
+    private final PackCursor ascending;
+    private final DirectAccess.LogRanges log;
+
+    /** The names that are not visited, because their data is read under another name. */
+    private final Set<Identity> aliases = new HashSet<>();
+
+    /** Indexes the files, which remain open. Throws {@link StoreCorruptException} if they are damaged. */
+    ReadOnlyStore(Folder folder, @Nullable KeyProvider keys) {
+        view = intact(folder, keys);
+        index = new StoreIndex(view).build(file -> {}, (position, type, data) -> {});
+        index.finder().missing().forEach(this::fail);
+        index.finder().lostBlocks().forEach(this::fail);
+        index.missingCheckpoints().forEach(each -> fail(each.flaw()));
+        packs = index.leases().current();
+        ascending = new PackCursor(packs.all());
+        log = view.directAccess().log();
+        index.directory().all().keySet().forEach(each -> aliases.addAll(index.resolver().aliases(each)));
+    }
+
+    private static StoreView intact(Folder folder, @Nullable KeyProvider keys) {
+        Flaw before = null;
+        for (int i = 1; ; i++) {
+            StoreView view = StoreView.of(ForwardingFolder.borrow(folder), keys);
+            Flaw damage = Stream.concat(Stream.ofNullable(view.flaw()), Verification.of(folder, keys).flaws().stream())
+                    .filter(each -> each.kind() == Flaw.Kind.DAMAGED)
+                    .findFirst()
+                    .orElse(null);
+            if (damage == null) {
+                return view;
+            }
+            view.close();
+            if (damage.equals(before) || i == MAX_LOOKS) {
+                throw new StoreCorruptException(view.toString(), damage);
+            }
+            before = damage;
+        }
+    }
+
+    private void fail(Flaw flaw) {
+        throw new StoreCorruptException(view.toString(), flaw);
+    }
+
+    /** Visits each saved object once, in order. */
+    void forEach(Consumer<Identity> visitor) {
+        List<Identity> page = index.after(new Identity("", null), PAGE, any -> true);
+        while (!page.isEmpty()) {
+            page.stream().filter(each -> !aliases.contains(each)).forEach(visitor);
+            if (packs.position() > 0) {
+                index.log().discardUpTo(packs.position(), any -> false); // Reading has indexed the carried records.
+            }
+            page = index.after(page.get(page.size() - 1), PAGE, any -> true);
+        }
+        index.forEachDamagedPack((pack, damage) -> {
+            throw damage;
+        });
+    }
+
+    /**
+     * Returns the data that recovery would find for the object that is being visited.
+     *
+     * @param own the identity of the object under the current name of its class
+     * @return null if the data is visited under that identity
+     * @throws dev.reknit.StateRecoveryException if two of the names have unrelated states
+     */
+    @Nullable
+    ObjectSource source(Identity visited, Identity own, List<String> formerNames) {
+        boolean isRenamed = !own.equals(visited);
+        if (isRenamed && index.hasState(own)) {
+            return null;
+        }
+        List<String> unused = index.resolver().begin(own, formerNames);
+        if (isRenamed && index.hasState(own)) {
+            aliases.add(own);
+        }
+        return index.source(own, packs, isRenamed ? packs::entry : ascending::find, Objects.requireNonNull(log));
+    }
+
+    /** Ends the reading of the data that {@link #source} has returned. */
+    void release(Identity own) {
+        index.resolver().forget(own);
+    }
+
+    StoreView view() {
+        return view;
+    }
+
+    @Override
+    public void close() {
+        view.close();
+    }
+}

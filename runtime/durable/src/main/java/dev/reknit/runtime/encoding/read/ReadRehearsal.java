@@ -1,0 +1,235 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Key;
+import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Form;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.Conversion;
+import dev.reknit.runtime.encoding.types.Difference;
+import dev.reknit.runtime.encoding.types.Difference.Effect;
+import dev.reknit.runtime.encoding.types.ElementTypes;
+import dev.reknit.runtime.encoding.types.FieldDifferences;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.ResolvedType;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.Variable;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a state with recovery's {@link ObjectLoader}, but into an instance whose constructor has not run, and calls no
+ * {@link dev.reknit.AfterRecovery} method. Not thread-safe.
+ *
+ * <p>Recovery fills the objects that the constructor has put into final fields. This class takes the place of {@link
+ * ConstructedObjects}, and assumes that the constructor would create objects like the saved ones, as far as the declared
+ * types allow that.
+ */
+public final class ReadRehearsal {
+    private static final Difference ASSUMPTION = new Difference(
+            Effect.UNCHECKED, "constructors", "They are assumed to put objects like the stored ones into final fields.");
+
+    private final ObjectLoader graph;
+    private final StoredGraph stored;
+    private final Consumer<Difference> to;
+
+    /** The checks that need the contents of collections. */
+    private final List<Runnable> afterContents = new ArrayList<>(0);
+
+    private boolean recoversFinals;
+    private boolean isInFinals;
+
+    /** Creates a rehearsal that passes its findings to a consumer, possibly more than once. */
+    public ReadRehearsal(StateTypes types, Consumer<Difference> to) {
+        this.graph = new ObjectLoader(types, this);
+        this.stored = graph.stored();
+        this.to = to;
+    }
+
+    /** Returns the loader, which takes the records. */
+    public ObjectLoader loader() {
+        return graph;
+    }
+
+    /**
+     * Restores the state into a {@linkplain Instances#blank blank} instance of a durable class.
+     *
+     * @throws StateReadException if recovery would reject the state
+     */
+    public void fill(Object root, long number) {
+        recoversFinals = root.getClass().getAnnotation(Checkpointed.class).recoverFinals();
+        Object unused = ApplicationCode.run(() -> {
+            graph.prepare(root);
+            int slot = stored.slot(number);
+            Serializer saved = graph.serializer(stored.typeOf(slot));
+            FinalFields.checkRoot(root, stored.typeOf(slot).descriptor, saved instanceof SaveableSerializer ? saved : null);
+            isInFinals = true;
+            restore(slot, root, false);
+            isInFinals = false;
+            graph.finish();
+            afterContents.forEach(Runnable::run);
+            return root;
+        });
+    }
+
+    /** Restores the copy of another durable object that is embedded in this state. */
+    void restoreOwner(int slot, Object blank) {
+        restore(slot, blank, false);
+    }
+
+    private void restore(int slot, Object blank, boolean isGenerated) {
+        StoredClass type = stored.typeOf(slot);
+        graph.bindGiven(slot, blank);
+        ByteInput fields = stored.input(slot);
+        FinalFields.forEach(graph.serializer(type), type, fields, graph, (field, saved, in) -> {
+            assign(field, blank, saved, in, isGenerated || AssignedFinals.isGenerated(field));
+        });
+        StateReader.Place place = graph.enter(slot, slot);
+        graph.reader.begin(type);
+        graph.reader.skipFinalFields();
+        graph.loadLater(slot, place);
+    }
+
+    private void assign(Field field, Object holder, Shape.Field saved, StateReader in, boolean isGenerated) {
+        boolean isAssigned = (recoversFinals || isGenerated) && !field.isAnnotationPresent(Key.class);
+        boolean isNull = saved.letter() == 'L' && in.bytes[in.at] == Tag.NULL;
+        if (saved.letter() == 'L' && in.one() == Tag.OBJECT) {
+            assignObject(field, holder, saved, in.number(), isAssigned, isGenerated);
+            return;
+        }
+        in.at -= saved.letter() == 'L' ? 1 : 0;
+        if (!isAssigned && !field.isAnnotationPresent(Key.class) && !(isNull && saved.isFinal())) {
+            reportConstructed(field, saved);
+        }
+        try {
+            char letter = Conversion.letter(field.getType().descriptorString());
+            RecoveredFinals.set(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
+        } catch (StateReadException unreadable) {
+            // Otherwise recovery does not need the value. It is set here for the hashCode methods that may read it.
+            if (isAssigned || field.getType().isPrimitive()) {
+                throw unreadable;
+            }
+        }
+    }
+
+    private void assignObject(
+            Field field, Object holder, Shape.Field saved, long number, boolean isAssigned, boolean isGenerated) {
+        int slot = stored.slot(number);
+        Descriptor then = stored.typeOf(slot).descriptor;
+        boolean isMutable = new FixedParts(graph, null).leadsToChange(number);
+        if (!isMutable && !isAssigned && then.kind() != Kind.OBJECT && Form.of(then) != Form.RESOLVED) {
+            reportConstructed(field, saved);
+            return;
+        }
+        to.accept(ASSUMPTION);
+        if (stored.slots().objects[slot] == null
+                && (isMutable || !isAssigned)
+                && graph.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven
+                && !woven.owns()) {
+            restore(slot, Instances.blank(woven.type()), isGenerated);
+        }
+        Object value = graph.object(number);
+        if (!field.getType().isInstance(value) && isSameFamily(field.getType(), value)) {
+            afterContents.add(() -> checkContents(field, value));
+        } else {
+            RecoveredFinals.set(field, holder, value);
+        }
+    }
+
+    /** Reports a final field that keeps the value which the constructor gives it. */
+    private void reportConstructed(Field field, Shape.Field saved) {
+        String subject = field.getDeclaringClass().getName() + '.' + field.getName();
+        to.accept(
+                saved.isFinal()
+                        ? new Difference(
+                                Effect.UNCHECKED,
+                                subject,
+                                "The final field keeps the constructor's value, which may differ from the stored one."
+                                        + " To recover that, set @Checkpointed(recoverFinals = true).")
+                        : new Difference(
+                                Effect.UNREAD,
+                                subject,
+                                "The field is final now, and keeps the constructor's value. Make it not final"
+                                        + FinalFields.OR_RECOVER));
+    }
+
+    private static boolean isSameFamily(Class<?> declared, Object value) {
+        return value instanceof Map
+                ? Map.class.isAssignableFrom(declared)
+                : value instanceof Collection && Collection.class.isAssignableFrom(declared);
+    }
+
+    /** Checks the contents that recovery would put into a constructed collection of another kind. */
+    private void checkContents(Field field, Object saved) {
+        Class<?> container = saved instanceof Map ? Map.class : Iterable.class;
+        ResolvedType declared = ResolvedType.of(field.getGenericType(), Map.of());
+        Object unused = new ElementTypes(Variable.of(field))
+                .convert(new ResolvedType(container, declared.argumentsAs(container)), saved);
+        if (Set.class.isAssignableFrom(field.getType())
+                && saved instanceof Collection<?> all
+                && new HashSet<>(all).size() < all.size()) {
+            graph.collapsed.add(field.getType().getName());
+        }
+    }
+
+    /** Returns a substitute for a comparator or clock that only the constructor would supply; otherwise null. */
+    @Nullable
+    Object substitute(ConstructorValues.Name name) {
+        Class<?> owner = graph.types().named(name.owner());
+        if (!isInFinals && (owner == null || !graph.types().isRoot(owner.getName()))) {
+            return null;
+        }
+        to.accept(new Difference(
+                Effect.UNCHECKED,
+                name.owner() + '.' + name.field(),
+                "The constructor is assumed to set the comparator or clock of this field."));
+        return new SubstituteValue();
+    }
+
+    /** Returns the object with a number, and creates it if necessary; null if the number is not stored. */
+    public @Nullable Object find(long number) {
+        int slot = stored.slots().find(number);
+        return slot < 0 ? null : stored.slots().objects[slot] != null ? stored.slots().objects[slot] : graph.read(number);
+    }
+
+    /** Reports how the classes that have been read so far differ from the stored ones. */
+    public void reportClasses() {
+        stored.classes().forEach(each -> FieldDifferences.ofClass(each, graph.types(), to));
+        Set<Class<?>> seen = new HashSet<>();
+        Set<StoredClass> examined = new HashSet<>();
+        for (int i = 0; i < stored.slots().count(); i++) {
+            Object made = stored.slots().objects[i];
+            if (made == null || !Settling.concerns(made)) {
+                continue;
+            }
+            if (seen.add(made.getClass()) && Settling.of(made.getClass()).asks()) {
+                to.accept(new Difference(
+                        Effect.UNCHECKED, made.getClass().getName(), "Its @AfterRecovery methods were not called."));
+            }
+            if (graph.isFromRecord(i)
+                    && ResolvedClass.of(stored.typeOf(i)).mapping() != null
+                    && examined.add(stored.typeOf(i))) {
+                FieldDifferences.ofObject(stored.typeOf(i), graph.types(), made, to);
+            }
+        }
+    }
+}

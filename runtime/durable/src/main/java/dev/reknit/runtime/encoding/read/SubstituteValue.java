@@ -1,0 +1,43 @@
+package dev.reknit.runtime.encoding.read;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Stands for a comparator or a clock in a {@link ReadRehearsal}. It orders keys by their first appearance, so that a
+ * collection keeps and finds all that are not equal. Not thread-safe.
+ */
+final class SubstituteValue extends Clock implements Comparator<Object> {
+    private final Map<Object, Integer> ranks = new HashMap<>();
+
+    @Override
+    public int compare(Object one, Object other) {
+        int earlier = rank(other);
+        return Integer.compare(rank(one), earlier);
+    }
+
+    private int rank(Object key) {
+        Integer known = ranks.putIfAbsent(key, ranks.size());
+        return known == null ? ranks.size() - 1 : known;
+    }
+
+    @Override
+    public ZoneId getZone() {
+        return ZoneOffset.UTC;
+    }
+
+    @Override
+    public Clock withZone(ZoneId zone) {
+        return this;
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.EPOCH;
+    }
+}
