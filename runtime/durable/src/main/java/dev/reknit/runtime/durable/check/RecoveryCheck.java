@@ -134,7 +134,7 @@ public final class RecoveryCheck {
                         + (objection != null
                                 ? objection
                                 : "No durable class has this name. If it was renamed or moved, give it"
-                                        + " @Checkpointed(name = \"" + name + "\")."));
+                                        + " @FormerNames(\"" + name + "\")."));
     }
 
     /** Returns the note for a store that has workflow runs. */

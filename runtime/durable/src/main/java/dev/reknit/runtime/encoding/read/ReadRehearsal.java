@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Form;
@@ -141,6 +142,11 @@ public final class ReadRehearsal {
             return;
         }
         to.accept(ASSUMPTION);
+        List<Long> parts = new ArrayList<>();
+        if (!isAssigned && Form.of(then) != Form.RESOLVED && !collectParts(number, parts)) {
+            parts.forEach(graph::object);
+            return;
+        }
         if (stored.slots().objects[slot] == null
                 && (isMutable || !isAssigned)
                 && graph.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven
@@ -153,6 +159,38 @@ public final class ReadRehearsal {
         } else {
             RecoveredFinals.set(field, holder, value);
         }
+    }
+
+    /**
+     * Collects the objects that recovery fills within the immutable ones that it keeps. It skips an immutable object
+     * whose class is gone, with all its parts.
+     *
+     * @return false if there is such an object
+     */
+    private boolean collectParts(long number, List<Long> parts) {
+        int slot = stored.slot(number);
+        StoredClass type = stored.typeOf(slot);
+        if (!type.descriptor.isFixed() || type.descriptor.kind() == Kind.OBJECT || stored.slots().objects[slot] != null) {
+            return parts.add(number);
+        }
+        if (ResolvedClass.of(type).serializer(graph.types()) instanceof UnknownSerializer) {
+            String name = type.descriptor.name();
+            if (new FixedParts(graph, null).leadsToChange(number)) {
+                to.accept(new Difference(
+                        Effect.UNREAD,
+                        name,
+                        "The class is gone, so a final field keeps what the constructor has created. If the class was"
+                                + " renamed or moved, give it @FormerNames(\"" + name + "\")."));
+            }
+            return false;
+        }
+        List<Long> held = new ArrayList<>();
+        stored.scan().made(type, stored.input(slot), held::add);
+        boolean all = true;
+        for (long each : held) {
+            all &= collectParts(each, parts);
+        }
+        return all;
     }
 
     /** Reports a final field that keeps the value which the constructor gives it. */

@@ -1,0 +1,368 @@
+package dev.reknit.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.cli.Reknit;
+import dev.reknit.runtime.store.KeyRing;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.testkit.SavedStore;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code reknit check} and {@link SavedStore}. In the sources, {@code [[a|b]]} is {@code a} first, and then {@code b}. */
+@Tag("integration")
+class CheckTest {
+    private static final String CARTS = """
+            class Base { }
+            class Line extends Base { int [[qty|count]] = 1; [[|int rank = 1; String note;]] }
+            @Checkpointed class Cart {
+                @Key final String id;
+                final List<Line> lines = new ArrayList<>();
+                Cart(String id) { this.id = id; }
+                @Journaled void add() { lines.add(new Line()); }
+            }
+            class Main { Main() { new Cart("ann").add(); new Cart("bob").add(); } }
+            """;
+
+    @TempDir
+    Path folder;
+
+    private Path store;
+
+    private record Result(int code, String text) {
+        void is(int expected, String... parts) {
+            assertThat(text).contains(parts);
+            assertThat(code).as(text).isEqualTo(expected);
+        }
+
+        List<String> failures() {
+            return text.lines()
+                    .filter(each -> each.startsWith("FAIL"))
+                    .map(each -> each.split(" +", -1)[1])
+                    .toList();
+        }
+    }
+
+    @BeforeEach
+    void chooseStore() {
+        store = folder.resolve("store");
+    }
+
+    private static Result reknit(Object... arguments) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        int code = Reknit.run(out, out, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
+        return new Result(code, text.toString().replace("\r", ""));
+    }
+
+    private Result check(Object classPath, Object... options) {
+        return reknit(Stream.concat(Stream.of("check", store, "--class-path", classPath), Stream.of(options))
+                .toArray());
+    }
+
+    private Build version(String source, int number) throws IOException {
+        return Build.of(folder, source.replaceAll("(?s)\\[\\[(.*?)\\|(.*?)]]", "$" + number));
+    }
+
+    private Build deploy(String source) throws Exception {
+        Build first = version(source, 1);
+        first.run(Map.of("folder", store.toString()));
+        return first;
+    }
+
+    private static Map<String, byte[]> files(Path folder) throws IOException {
+        Map<String, byte[]> files = new TreeMap<>();
+        try (Stream<Path> all = Files.list(folder)) {
+            for (Path each : all.toList()) {
+                files.put(each.getFileName().toString(), Files.readAllBytes(each));
+            }
+        }
+        return files;
+    }
+
+    @Test
+    void renameOfTheTutorial_failsAsTheGuideShows_andPassesWithTheAdvice() throws Exception {
+        List<String> versions = Stream.of(Page.of("durable-service.md").text().split("```(java.*)?", -1))
+                .filter(each -> each.contains("class Stock {"))
+                .toList();
+        deploy(versions.get(0) + "class Main { Main() { new Stock().change(\"tea\", 10); } }");
+        Map<String, byte[]> before = files(store);
+        String advice = "@FormerNames(\"counts\")";
+
+        Result forgotten = check(Build.of(folder, versions.get(1).replace(advice, "")).woven());
+
+        forgotten.is(1, advice);
+        assertThat(Page.of("schema-evolution.md").text()).contains(forgotten.text);
+        check(Build.of(folder, versions.get(1)).woven()).is(0, "1 object checked. Every stored value arrives");
+        assertThat(files(store)).containsExactlyEntriesOf(before);
+    }
+
+    @Test
+    void changedFields_areCounted_andCanBeAccepted() throws Exception {
+        deploy(CARTS);
+        Build next = version(CARTS, 2);
+
+        Result result = check(next.woven());
+
+        result.is(1, "unread:Line.qty (2 objects, such as Cart \"ann\")", "note  added:Line.note");
+        assertThat(result.failures()).containsExactly("unread:Line.qty", "unset:Line.count", "unset:Line.rank");
+        check(next.woven(), "--accept=unread:Line.qty", "--accept=unset:Line.count").is(1, "1 difference found");
+        check(next.woven(), "--json").is(1, "\"name\":\"unread:Line.qty\",\"objects\":2", "\"passed\":false");
+        check(
+                        next.woven(),
+                        Stream.concat(result.failures().stream(), Stream.of("unread:Other"))
+                                .map("--accept="::concat)
+                                .toArray())
+                .is(0, "All differences are accepted", "unread:Other is accepted, but does not occur");
+        try (URLClassLoader loader = next.loader()) {
+            Class<?> cart = loader.loadClass("Cart");
+            SavedStore saved = SavedStore.in(store).accepting("unread:Line.qty", "unset:Line.count");
+            assertThatThrownBy(() -> saved.assertRecoverableBy(cart))
+                    .isInstanceOf(AssertionError.class)
+                    .hasMessageContaining("accepting(\"unset:Line.rank\")");
+            assertThat(saved.accepting("unset:Line.rank").assertRecoverableBy(cart))
+                    .contains("2 objects checked");
+            assertThatThrownBy(() -> saved.named("orders").assertRecoverableBy(cart))
+                    .hasMessageContaining("unclaimed:Cart");
+            assertThatThrownBy(() -> SavedStore.in(folder).assertRecoverableBy(cart))
+                    .isInstanceOf(StoreException.class)
+                    .hasMessageContaining("There is no store");
+        }
+    }
+
+    @Test
+    void eachKindOfChange_hasTheVerdictOfRecovery() throws Exception {
+        String source = """
+                @Checkpointed class [[Gone|Lost]] { int n; }
+                [[|@FormerNames("Old")]] @Checkpointed class [[Old|Young]] { int n; }
+                [[|@FormerNames("Zed")]] @Checkpointed class [[Zed|Abe]] { int [[n|m]]; }
+                @Checkpointed(name = "fixed") class [[Named|Renamed]] { int n; }
+                [[@Checkpointed class Prior|@Checkpointed(name = "Prior") class Later]] { int n; }
+                @Checkpointed class Keyed { [[|@Key final String id = "a";]] int n; }
+                @Checkpointed[[|(store = "other")]] class Moved { int n; }
+                @Checkpointed class Narrow { [[long|int]] n; }
+                @Checkpointed class Frozen { [[|final]] int n = Integer.parseInt("1"); }
+                @Checkpointed class Sorted { final [[HashMap|TreeMap]]<String, Long> n = new [[HashMap|TreeMap]]<>(); }
+                @Checkpointed class Unique { final [[List|Set]]<String> n = new [[ArrayList|HashSet]]<>(); }
+                @Checkpointed class Typed { final Map<String, [[Long|String]]> n = new HashMap<>(); }
+                @Checkpointed class Ranked {
+                    final Map<String, Integer> ranks = new HashMap<>(Map.of("a", 2, "b", 1));
+                    final Set<String> n = new TreeSet<>(Comparator.comparing(each -> ranks.get(each)));
+                }
+                class Part { int n; [[|int limit = 5;]] }
+                @Checkpointed class Owner { final Part part = new Part(); }
+                record [[Box|Crate]](List<String> n) { }
+                @Checkpointed class Boxed { final [[Box|Crate]] box = new [[Box|Crate]](new ArrayList<>()); }
+                class Main {[[
+                    static <T> void save(T object, java.util.function.Consumer<T> change) {
+                        change.accept(object);
+                        dev.reknit.runtime.durable.Checkpoints.checkpoint(object);
+                    }
+                    Main() {
+                        save(new Gone(), it -> it.n++); save(new Old(), it -> it.n++); save(new Zed(), it -> it.n++);
+                        save(new Named(), it -> it.n++); save(new Keyed(), it -> it.n++); save(new Moved(), it -> it.n++);
+                        save(new Narrow(), it -> it.n++); save(new Frozen(), it -> it.n++);
+                        save(new Sorted(), it -> it.n.put("a", 1L)); save(new Typed(), it -> it.n.put("a", 1L));
+                        save(new Unique(), it -> it.n.addAll(List.of("a", "a")));
+                        save(new Ranked(), it -> it.n.addAll(List.of("a", "b")));
+                        save(new Owner(), it -> it.part.n++); save(new Boxed(), it -> it.box.n().add("a"));
+                        save(new Prior(), it -> it.n++);
+                    }|
+                    Main() {
+                        for (Runnable each : List.<Runnable>of(Narrow::new, Typed::new, Renamed::new, Later::new)) {
+                            try { each.run(); throw new AssertionError(); } catch (StateRecoveryException expected) { }
+                        }
+                        String found = List.of(new Lost().n, new Young().n, new Abe().m, new Keyed().n,
+                                new Frozen().n, new Sorted().n, new Unique().n, new Ranked().n, new Boxed().box.n(),
+                                new Owner().part.limit).toString();
+                        if (!found.equals("[0, 1, 0, 0, 1, {a=1}, [a], [b, a], [], 5]")) {
+                            throw new AssertionError(found);
+                        }
+                    }]]
+                }
+                """;
+        assertThat(check(deploy(source).woven()).failures()).isEmpty();
+        Build next = version(source, 2);
+
+        Result result = check(next.woven());
+
+        assertThat(result.failures())
+                .as(result.text)
+                .containsExactly(
+                        "rejected:Narrow", "rejected:Prior",
+                        "rejected:Typed",
+                        "rejected:fixed",
+                        "unclaimed:Gone",
+                        "unclaimed:Keyed",
+                        "unclaimed:Moved",
+                        "unread:Box",
+                        "unread:Frozen.n",
+                        "unread:Unique",
+                        "unread:Zed.n");
+        result.is(1, "15 objects checked", "@FormerNames(\"Gone\")", "unchecked:Ranked.n");
+        next.run(Map.of("folder", store.toString()));
+    }
+
+    @Test
+    void storeInUse_isChecked_withItsPendingCalls() throws Exception {
+        String source = """
+                @Checkpointed(journal = JournalMode.CALLS) class Till {
+                    int sum;
+                    @Journaled void [[add|book]](int cents) { sum += cents; }
+                    @Journaled void tip([[long|int]] cents) { sum++; }
+                    @Journaled void reset() { sum = 0; }
+                }
+                class Main {[[
+                    Main() {
+                        Till till = new Till(); till.reset(); till.add(1); till.add(2); till.tip(3);
+                        ((Runnable) System.getProperties().remove("whileRunning")).run();
+                    }|]]
+                }
+                """;
+        Path next = version(source, 2).woven();
+        Result[] result = {null};
+        System.getProperties().put("whileRunning", (Runnable) () -> result[0] = check(next));
+
+        deploy(source);
+
+        result[0].is(1, "no @Journaled method", "note  unchecked:Till.reset");
+        assertThat(result[0].failures()).containsExactly("unreplayable:Till.add", "unreplayable:Till.tip");
+        check(next).is(0, "Every stored value arrives");
+    }
+
+    @Test
+    void applicationCode_constructsAndOpensNothing() throws Exception {
+        String source = """
+                @Checkpointed class Shop {
+                    [[|static final Shop ONLY = new Shop();]]
+                    int n;
+                    @Journaled void add() { n++; }
+                    [[|@AfterRecovery void fail() { throw new AssertionError(); }]]
+                }
+                class Main { Main() { new Shop().add(); } }
+                """;
+        deploy(source);
+        Path next = version(source, 2).woven();
+        Path configured = folder.resolve("configured");
+        Files.writeString(
+                next.resolve("reknit.properties"),
+                "reknit.store.default.folder=" + configured.toString().replace('\\', '/'));
+
+        check(next).is(0, "Its @AfterRecovery methods were not called");
+
+        assertThat(configured).doesNotExist();
+    }
+
+    @Test
+    void springBootJarAndLibraryFolder_areSearched() throws Exception {
+        deploy(CARTS);
+        Map<String, byte[]> classes = files(version(CARTS, 2).woven());
+        byte[] library = zip(Map.of("Cart.class", classes.remove("Cart.class")));
+        Map<String, byte[]> boot = new TreeMap<>(Map.of("BOOT-INF/lib/domain.jar", library));
+        classes.forEach((name, bytes) -> boot.put("BOOT-INF/classes/" + name, bytes));
+        Path lib = Files.createDirectory(folder.resolve("lib"));
+        Files.write(lib.resolve("domain.jar"), library);
+        Files.write(lib.resolve("parts.jar"), zip(classes));
+
+        check(Files.write(folder.resolve("app.jar"), zip(boot))).is(1, "unread:Line.qty");
+        check(lib + "/*").is(1, "unread:Line.qty");
+    }
+
+    private static byte[] zip(Map<String, byte[]> files) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            for (Map.Entry<String, byte[]> each : files.entrySet()) {
+                zip.putNextEntry(new ZipEntry(each.getKey()));
+                zip.write(each.getValue());
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    @Test
+    void encryptedStoreAndItsBackup_needTheKey() throws Exception {
+        Path keys = Files.createTempFile(folder, "store", ".keys");
+        Files.writeString(keys, "one = " + Base64.getEncoder().encodeToString(new byte[32]));
+        version(CARTS, 1).run(Map.of("folder", store.toString(), "encryption", "file:" + keys));
+        Build next = version(CARTS, 2);
+        Path backups = folder.resolve("backups");
+        reknit("backup", store, "--to", backups, "--key-file", keys).is(0, "backup 1");
+
+        check(next.woven()).is(3, "encrypted with key 'one'", "--key-file");
+        check(next.woven(), "--key-file", keys).is(1, "unread:Line.qty (2 objects");
+        reknit("check", backups, "-cp", next.woven()).is(3, "--key-file");
+        reknit("check", backups, "-cp", next.woven(), "--key-file", keys).is(1, "unread:Line.qty (2 objects");
+        try (URLClassLoader loader = next.loader()) {
+            Class<?> cart = loader.loadClass("Cart");
+            assertThatThrownBy(() -> SavedStore.in(store).assertRecoverableBy(cart))
+                    .isInstanceOf(StoreException.class)
+                    .hasMessageContaining("key");
+            assertThatThrownBy(() ->
+                            SavedStore.in(store).withKeys(KeyRing.ofFile(keys)).assertRecoverableBy(cart))
+                    .hasMessageContaining("unread:Line.qty");
+        }
+    }
+
+    @Test
+    @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+    void database_isChecked_whetherSharedOrNot() throws Exception {
+        deploy(CARTS);
+        Path next = version(CARTS, 2).woven();
+        try (PostgresServer database = new PostgresServer("fsync=off")) {
+            reknit("copy", store, database.url() + "#own").is(0, "");
+            reknit("copy", store, database.url(), "--shared").is(0, "");
+
+            reknit("check", database.url(), "-cp", next).is(1, "unread:Line.qty (2 objects");
+            reknit("check", database.url() + "#own", "-cp", next).is(1, "unclaimed:Cart", "checked as \"own\"");
+            reknit("check", database.url() + "#own", "-cp", next, "--store=default")
+                    .is(1, "unread:Line.qty (2 objects");
+        }
+    }
+
+    @Test
+    void unusableBuildOrStore_isAnError() throws Exception {
+        Build build = deploy(CARTS);
+        String failing = CARTS.replace("Cart(String id)", "static int size = Integer.parseInt(\"x\"); Cart(String id)");
+
+        check(folder.resolve("app.jar")).is(3, "app.jar, which does not exist");
+        check(build.woven().resolve("Cart.class")).is(3, "neither a folder nor a jar");
+        check(build.woven().getParent()).is(3, "no durable class");
+        check(build.plain()).is(3, "Cart is not woven");
+        check(version(failing, 1).woven()).is(3, "Cannot load Cart: java.lang.NumberFormatException");
+        Path base = Files.move(build.woven().resolve("Base.class"), folder.resolve("Base.class"));
+        check(build.woven()).is(3, "Cannot load", "NoClassDefFoundError: Base");
+        Files.move(base, build.woven().resolve("Base.class"));
+
+        for (Map.Entry<String, byte[]> each : files(store).entrySet()) {
+            int at = new String(each.getValue(), StandardCharsets.ISO_8859_1).indexOf("qty");
+            if (at >= 0) {
+                byte[] damaged = each.getValue().clone();
+                damaged[at] ^= 1;
+                Files.write(store.resolve(each.getKey()), damaged);
+                check(build.woven()).is(3, "is damaged: " + each.getKey(), "reknit repair");
+                Files.write(store.resolve(each.getKey()), each.getValue());
+            }
+        }
+        check(build.woven()).is(0, "2 objects checked");
+    }
+}
