@@ -2,6 +2,7 @@ package dev.reknit.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.cli.Reknit;
 import dev.reknit.runtime.store.KeyRing;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code reknit check} and {@link SavedStore}. In the sources, {@code [[a|b]]} is {@code a} first, and then {@code b}. */
 @Tag("integration")
@@ -221,6 +224,30 @@ class CheckTest {
                         "unread:Zed.n");
         result.is(1, "15 objects checked", "@FormerNames(\"Gone\")", "unchecked:Ranked.n");
         next.run(Map.of("folder", store.toString()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void constructedCollections_needNoStoredComparatorOrEnumType(boolean recoverFinals) throws Exception {
+        String source = """
+                enum Size { [[SMALL,|]] LARGE }
+                class [[Down|Descending]] implements Comparator<String> {
+                    public int compare(String a, String b) { return b.compareTo(a); }
+                }
+                @Checkpointed(recoverFinals = %s) class Shelf {
+                    final EnumMap<Size, String> sizes = new EnumMap<>(Size.class);
+                    final Set<String> names = new TreeSet<>(new [[Down|Descending]]());
+                    @Journaled void add() { names.add("a" + names.size()); }
+                }
+                class Main { Main() { new Shelf().add(); } }
+                """.formatted(recoverFinals);
+        deploy(source);
+        Build next = version(source, 2);
+
+        Result result = check(next.woven());
+
+        Throwable rejection = catchThrowable(() -> next.run(Map.of("folder", store.toString())));
+        assertThat(result.code).as("%s%s", result.text, rejection).isEqualTo(rejection == null ? 0 : 1);
     }
 
     @Test

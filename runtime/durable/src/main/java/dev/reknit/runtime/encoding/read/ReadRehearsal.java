@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Kind;
@@ -30,6 +31,7 @@ import dev.reknit.runtime.encoding.types.Variable;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +144,7 @@ public final class ReadRehearsal {
             return;
         }
         to.accept(ASSUMPTION);
+        substituteCollection(number);
         List<Long> parts = new ArrayList<>();
         if (!isAssigned && Form.of(then) != Form.RESOLVED && !collectParts(number, parts)) {
             parts.forEach(graph::object);
@@ -162,6 +165,41 @@ public final class ReadRehearsal {
     }
 
     /**
+     * Recovery does not need the comparator or the enum type of a collection that the constructor has created. If that
+     * cannot be read, a plain collection takes the contents.
+     */
+    private void substituteCollection(long number) {
+        int slot = stored.slot(number);
+        StoredClass type = stored.typeOf(slot);
+        if (type.descriptor.kind() != Kind.BUILT_IN
+                || type.descriptor.isFixed()
+                || stored.slots().objects[slot] != null
+                || type.descriptor.contents() == Contents.NONE) {
+            return;
+        }
+        StateReader in = new StateReader(graph);
+        ByteInput fields = stored.input(slot);
+        in.enter(fields.bytes, fields.at, fields.end, -1);
+        try {
+            for (Shape.Field each : type.fields().subList(0, type.finals)) {
+                if (each.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
+                    in.at++;
+                    Serializer unused = graph.serializer(stored.typeOf(stored.slot(in.number())));
+                } else {
+                    Object unused = in.boxed(each.letter());
+                }
+            }
+        } catch (StateReadException unreadable) {
+            Class<?> saved = graph.serializer(type).type();
+            graph.refill(
+                    number,
+                    Map.class.isAssignableFrom(saved)
+                            ? new HashMap<>()
+                            : Set.class.isAssignableFrom(saved) ? new HashSet<>() : new ArrayList<>());
+        }
+    }
+
+    /**
      * Collects the objects that recovery fills within the immutable ones that it keeps. It skips an immutable object
      * whose class is gone, with all its parts.
      *
@@ -171,6 +209,7 @@ public final class ReadRehearsal {
         int slot = stored.slot(number);
         StoredClass type = stored.typeOf(slot);
         if (!type.descriptor.isFixed() || type.descriptor.kind() == Kind.OBJECT || stored.slots().objects[slot] != null) {
+            substituteCollection(number);
             return parts.add(number);
         }
         if (ResolvedClass.of(type).serializer(graph.types()) instanceof UnknownSerializer) {
