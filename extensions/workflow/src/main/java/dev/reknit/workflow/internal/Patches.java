@@ -5,6 +5,7 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,7 @@ final class Patches {
         }
         String name = PREFIX + patch;
         boolean taken = execution.isLive() ? enabled && betweenSteps : execution.isNext(Kind.PATCH, name);
+        answers.put(patch, taken);
         if (enabled && !taken && execution.isLive()) {
             execution.checkLive();
             execution.engine.environment.publish(
@@ -82,8 +84,12 @@ final class Patches {
             }
             execution.continueAfterWait(record.time());
         }
-        answers.put(patch, taken);
         return taken;
+    }
+
+    /** Passes on the names of the patches whose old branch the run has taken. */
+    void forEachDeclined(Consumer<String> to) {
+        answers.keySet().stream().filter(each -> Boolean.FALSE.equals(answers.get(each))).forEach(to);
     }
 
     void setBetweenSteps(boolean value) {

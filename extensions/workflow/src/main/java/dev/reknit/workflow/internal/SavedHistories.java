@@ -7,6 +7,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.io.IOException;
+import java.nio.file.Path;
+import dev.reknit.runtime.store.KeyProvider;
+import org.jspecify.annotations.Nullable;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +40,11 @@ public final class SavedHistories {
                                 .filter(each -> each.kind() != StoredRecord.Kind.END)
                                 .map(SavedHistories::format))
                 .toList();
+    }
+
+    /** Replays the unfinished runs of a store, and returns those that need the old branch of each patch. */
+    public static Map<String, List<String>> replayUnfinished(Path store, @Nullable KeyProvider keys) throws IOException {
+        return UnfinishedRuns.replay(store, keys);
     }
 
     private static String format(StoredRecord record) {

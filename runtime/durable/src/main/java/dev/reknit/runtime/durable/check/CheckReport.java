@@ -110,6 +110,11 @@ public final class CheckReport {
         return has(Effect.UNCLAIMED);
     }
 
+    /** Returns whether recovery would reject an object, even if that is accepted. */
+    public boolean hasRejected() {
+        return has(Effect.REJECTED);
+    }
+
     private boolean has(Effect effect) {
         return items.values().stream().anyMatch(each -> each.first.effect() == effect);
     }

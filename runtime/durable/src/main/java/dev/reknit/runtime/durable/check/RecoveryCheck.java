@@ -140,6 +140,6 @@ public final class RecoveryCheck {
     /** Returns the note for a store that has workflow runs. */
     public static Difference uncheckedRuns() {
         return new Difference(
-                Effect.UNCHECKED, RUNS, "Workflow runs need the application's code. Test them with WorkflowHistories.");
+                Effect.UNCHECKED, RUNS, "Workflow runs need the application's code. Test them with WorkflowHistories.replayUnfinished.");
     }
 }

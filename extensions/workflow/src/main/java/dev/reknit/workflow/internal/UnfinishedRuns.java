@@ -1,0 +1,107 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.runtime.durable.check.CheckReport;
+import dev.reknit.runtime.durable.check.RecoveryCheck;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.workflow.RunState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Replays the unfinished runs of a store that is only read, on the served code. Not thread-safe. */
+final class UnfinishedRuns {
+    private static final int MAX_SHOWN = 5;
+
+    /** The runs that would not resume, by the reason. */
+    private final Map<String, List<String>> stuck = new TreeMap<>();
+
+    /** The runs that take the old branch, by the name of the patch. */
+    private final Map<String, List<String>> oldBranches = new TreeMap<>();
+
+    private @Nullable Throwable firstCause;
+
+    private UnfinishedRuns() {}
+
+    static Map<String, List<String>> replay(Path store, @Nullable KeyProvider keys) throws IOException {
+        UnfinishedRuns runs = new UnfinishedRuns();
+        CheckReport report = new CheckReport(List.of());
+        try (Folder files = RecoveryCheck.pin(store)) {
+            new RecoveryCheck(List.of(RunShard.class), any -> null, Stores.DEFAULT, report)
+                    .read(files, keys, shard -> runs.replay((RunShard) shard));
+        }
+        if (report.hasRejected()) {
+            throw new StoreException(
+                    "The runs in " + store + " cannot be read. Use the version of Reknit that has written them", null);
+        }
+        if (!runs.stuck.isEmpty()) {
+            throw new AssertionError("Runs in " + store + " would not resume:" + runs.describe(), runs.firstCause);
+        }
+        runs.oldBranches.values().forEach(Collections::sort);
+        return runs.oldBranches;
+    }
+
+    private void replay(RunShard shard) {
+        shard.forEach(run -> {
+            if (!run.state().hasEnded()) {
+                replay(run, shard.history(run));
+            }
+        });
+    }
+
+    private void replay(StoredRun run, List<StoredRecord> history) {
+        Served served = Engines.served()
+                .filter(each -> each.operation.versionedName().equals(run.workflow()))
+                .findAny()
+                .orElse(null);
+        if (served == null) {
+            add(stuck, "version " + run.version() + " is not served; keep its method, and call Workflows.serve", run);
+            return;
+        }
+        Execution execution = new Execution(served, claimed(run), false);
+        Halt stop = execution.verify(history);
+        execution.patches.forEachDeclined(patch -> add(oldBranches, patch, run));
+        boolean isKnown = run.state() == RunState.BLOCKED && run.reason().equals(stop.reason);
+        if (stop.state == RunState.BLOCKED && !isKnown) {
+            add(stuck, stop.reason, run);
+            firstCause = firstCause == null ? stop.getCause() : firstCause;
+        }
+    }
+
+    /** Returns the run as the next process would get it. The counts decide whether it may take a patch. */
+    private static StoredRun claimed(StoredRun run) {
+        return new StoredRun(
+                run.name(),
+                run.key(),
+                run.id(),
+                run.version(),
+                run.state(),
+                run.created(),
+                run.due(),
+                run.keep(),
+                run.epoch() + 1,
+                run.claims() + 1,
+                run.cancelled(),
+                run.reason());
+    }
+
+    private static void add(Map<String, List<String>> groups, String group, StoredRun run) {
+        groups.computeIfAbsent(group, any -> new ArrayList<>()).add(run.name() + " " + run.key());
+    }
+
+    private String describe() {
+        StringBuilder text = new StringBuilder();
+        stuck.forEach((reason, runs) -> text.append("\n")
+                .append(String.join(", ", runs.stream().sorted().limit(MAX_SHOWN).toList()))
+                .append(runs.size() > MAX_SHOWN ? " and " + (runs.size() - MAX_SHOWN) + " more: " : ": ")
+                .append(reason));
+        return text.toString();
+    }
+}
