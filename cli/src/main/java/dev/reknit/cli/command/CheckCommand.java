@@ -63,7 +63,8 @@ public final class CheckCommand implements Callable<Integer> {
             names = {"--class-path", "-cp"},
             required = true,
             paramLabel = "PATH",
-            description = "The woven build with its libraries, as for java: folders, jars, lib/*, or a Spring Boot jar.")
+            description =
+                    "The woven build with its libraries, as for java: folders, jars, lib/*, or a Spring Boot jar.")
     private List<String> classPath = new ArrayList<>();
 
     @Option(
@@ -100,7 +101,8 @@ public final class CheckCommand implements Callable<Integer> {
             out.println(Json.of(new TreeMap<>(Map.of(
                     "objects", report.objects(),
                     "passed", report.passes(),
-                    "differences", report.items().stream().map(CheckReport.Item::asMap).toList(),
+                    "differences",
+                            report.items().stream().map(CheckReport.Item::asMap).toList(),
                     "unusedAccepts", report.unused()))));
         } else {
             report.lines("--accept '%s'").forEach(each -> out.println(Texts.plain(each)));
@@ -169,7 +171,8 @@ public final class CheckCommand implements Callable<Integer> {
             List<Backup> all = choice.candidates(backups);
             Backup backup = choice.last(backups, all);
             if (!backup.isStore()) {
-                throw new CannotException(Texts.plain(backup.source()) + " is not a store. Select one in it with --of.");
+                throw new CannotException(
+                        Texts.plain(backup.source()) + " is not a store. Select one in it with --of.");
             }
             StoreRestore restore = new StoreRestore(backups, backup.source(), arguments.keys());
             var unused = new StoreRestoration(restore, backup, null, null, arguments.keys()).run(to, progress);

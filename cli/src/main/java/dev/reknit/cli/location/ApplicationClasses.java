@@ -149,8 +149,11 @@ public final class ApplicationClasses extends URLClassLoader {
     private void search(Path entry) throws IOException {
         if (Files.isDirectory(entry)) {
             try (Stream<Path> all = Files.walk(entry)) {
-                for (Path each : all.filter(file -> file.toString().endsWith(SUFFIX)).toList()) {
-                    examine(entry.relativize(each).toString().replace(File.separatorChar, '/'), Files.readAllBytes(each));
+                for (Path each :
+                        all.filter(file -> file.toString().endsWith(SUFFIX)).toList()) {
+                    examine(
+                            entry.relativize(each).toString().replace(File.separatorChar, '/'),
+                            Files.readAllBytes(each));
                 }
             }
             return;
@@ -169,7 +172,8 @@ public final class ApplicationClasses extends URLClassLoader {
     /** A class that inherits the annotation does not name it, but has a gate if it is woven. */
     private void examine(String file, byte[] bytes) {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
-        if (text.contains(Checkpointed.class.descriptorString()) || text.contains(DurableGate.class.descriptorString())) {
+        if (text.contains(Checkpointed.class.descriptorString())
+                || text.contains(DurableGate.class.descriptorString())) {
             String name = file.substring(0, file.length() - SUFFIX.length()).replace('/', '.');
             // A class file is misplaced if the class path has a folder above its root.
             Class<?> type = text.contains(name.replace('.', '/')) ? durable(name) : null;
@@ -193,7 +197,8 @@ public final class ApplicationClasses extends URLClassLoader {
     }
 
     private static boolean isOfReknit(Class<?> type) {
-        return type.getName().startsWith("dev.reknit.runtime.") || type.getName().startsWith("dev.reknit.workflow.");
+        return type.getName().startsWith("dev.reknit.runtime.")
+                || type.getName().startsWith("dev.reknit.workflow.");
     }
 
     public Set<Class<?>> durable() {

@@ -187,16 +187,24 @@ class UnfinishedRunsTest {
         Path store = begin(List.of("sleep", "pay", "sleep", "sleep"));
         Program next = new Program(List.of("sleep", "patch", "pay", "sleep", "sleep"));
 
-        deploy(next, root.resolve("empty"), 0, () -> assertThat(WorkflowHistories.replayUnfinished(store))
-                .isEqualTo(Map.of("extra", List.of("program b", "program c"))));
+        deploy(
+                next,
+                root.resolve("empty"),
+                0,
+                () -> assertThat(WorkflowHistories.replayUnfinished(store))
+                        .isEqualTo(Map.of("extra", List.of("program b", "program c"))));
     }
 
     @Test
     void workflowThatIsNotServed_fails() throws Exception {
         Path store = begin(List.of("sleep"));
 
-        deploy(null, root.resolve("empty"), 0, () -> assertThatThrownBy(() -> WorkflowHistories.replayUnfinished(store))
-                .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("program d: version 1 is not served"));
+        deploy(
+                null,
+                root.resolve("empty"),
+                0,
+                () -> assertThatThrownBy(() -> WorkflowHistories.replayUnfinished(store))
+                        .isInstanceOf(AssertionError.class)
+                        .hasMessageContaining("program d: version 1 is not served"));
     }
 }

@@ -22,7 +22,8 @@ record Build(Path plain, Path woven) {
     /** Compiles and weaves one source file without a package. */
     static Build of(Path parent, String source) throws IOException {
         Path folder = Files.createTempDirectory(parent, "build");
-        Path file = Files.writeString(folder.resolve("Source.java"), "import dev.reknit.*; import java.util.*;" + source);
+        Path file =
+                Files.writeString(folder.resolve("Source.java"), "import dev.reknit.*; import java.util.*;" + source);
         Build build = new Build(
                 Files.createDirectory(folder.resolve("plain")), Files.createDirectory(folder.resolve("woven")));
         String[] arguments = {

@@ -74,7 +74,8 @@ class CheckTest {
     private static Result reknit(Object... arguments) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        int code = Reknit.run(out, out, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
+        int code =
+                Reknit.run(out, out, Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
         return new Result(code, text.toString().replace("\r", ""));
     }
 
@@ -112,7 +113,8 @@ class CheckTest {
         Map<String, byte[]> before = files(store);
         String advice = "@FormerNames(\"counts\")";
 
-        Result forgotten = check(Build.of(folder, versions.get(1).replace(advice, "")).woven());
+        Result forgotten =
+                check(Build.of(folder, versions.get(1).replace(advice, "")).woven());
 
         forgotten.is(1, advice);
         assertThat(Page.of("schema-evolution.md").text()).contains(forgotten.text);
@@ -129,7 +131,8 @@ class CheckTest {
 
         result.is(1, "unread:Line.qty (2 objects, such as Cart \"ann\")", "note  added:Line.note");
         assertThat(result.failures()).containsExactly("unread:Line.qty", "unset:Line.count", "unset:Line.rank");
-        check(next.woven(), "--accept=unread:Line.qty", "--accept=unset:Line.count").is(1, "1 difference found");
+        check(next.woven(), "--accept=unread:Line.qty", "--accept=unset:Line.count")
+                .is(1, "1 difference found");
         check(next.woven(), "--json").is(1, "\"name\":\"unread:Line.qty\",\"objects\":2", "\"passed\":false");
         check(
                         next.woven(),
@@ -212,7 +215,8 @@ class CheckTest {
         assertThat(result.failures())
                 .as(result.text)
                 .containsExactly(
-                        "rejected:Narrow", "rejected:Prior",
+                        "rejected:Narrow",
+                        "rejected:Prior",
                         "rejected:Typed",
                         "rejected:fixed",
                         "unclaimed:Gone",

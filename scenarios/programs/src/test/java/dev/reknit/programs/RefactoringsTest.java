@@ -70,7 +70,10 @@ class RefactoringsTest {
         Version version = logsCalls ? Version.LOGGING_CALLS : Version.OF_THIS_BUILD;
         Map<String, byte[]> store = write(version, random);
         SortedMap<String, byte[]> files = plainFiles();
-        String stored = store.values().stream().map(each -> new String(each, ISO_8859_1)).toList().toString();
+        String stored = store.values().stream()
+                .map(each -> new String(each, ISO_8859_1))
+                .toList()
+                .toString();
         List<Class<?>> used = load(version.plain(), files.keySet())
                 .filter(each -> stored.contains(each.getName()))
                 .toList();
@@ -95,7 +98,8 @@ class RefactoringsTest {
         Recovered before = recover(version.woven(), store);
         Recovered after = recover(build, store);
 
-        String context = "-Dreknit.seed=" + seed + ", " + edit + ", " + after.codes + "\n" + report.replaceAll("(?m)^note.*\n( .*\n)*", "");
+        String context = "-Dreknit.seed=" + seed + ", " + edit + ", " + after.codes + "\n"
+                + report.replaceAll("(?m)^note.*\n( .*\n)*", "");
         assertAgrees(report, before, after, edit, context);
         return !report.contains("FAIL");
     }

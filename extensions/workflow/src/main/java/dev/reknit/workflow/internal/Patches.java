@@ -89,7 +89,9 @@ final class Patches {
 
     /** Passes on the names of the patches whose old branch the run has taken. */
     void forEachDeclined(Consumer<String> to) {
-        answers.keySet().stream().filter(each -> Boolean.FALSE.equals(answers.get(each))).forEach(to);
+        answers.keySet().stream()
+                .filter(each -> Boolean.FALSE.equals(answers.get(each)))
+                .forEach(to);
     }
 
     void setBetweenSteps(boolean value) {

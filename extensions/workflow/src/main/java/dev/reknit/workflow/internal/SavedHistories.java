@@ -1,20 +1,20 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
+import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.io.IOException;
-import java.nio.file.Path;
-import dev.reknit.runtime.store.KeyProvider;
-import org.jspecify.annotations.Nullable;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the history of a run as lines of text, and replays it. The first line has the format, the workflow and its
@@ -43,7 +43,8 @@ public final class SavedHistories {
     }
 
     /** Replays the unfinished runs of a store, and returns those that need the old branch of each patch. */
-    public static Map<String, List<String>> replayUnfinished(Path store, @Nullable KeyProvider keys) throws IOException {
+    public static Map<String, List<String>> replayUnfinished(Path store, @Nullable KeyProvider keys)
+            throws IOException {
         return UnfinishedRuns.replay(store, keys);
     }
 

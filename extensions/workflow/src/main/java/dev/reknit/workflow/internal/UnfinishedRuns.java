@@ -99,7 +99,8 @@ final class UnfinishedRuns {
     private String describe() {
         StringBuilder text = new StringBuilder();
         stuck.forEach((reason, runs) -> text.append("\n")
-                .append(String.join(", ", runs.stream().sorted().limit(MAX_SHOWN).toList()))
+                .append(String.join(
+                        ", ", runs.stream().sorted().limit(MAX_SHOWN).toList()))
                 .append(runs.size() > MAX_SHOWN ? " and " + (runs.size() - MAX_SHOWN) + " more: " : ": ")
                 .append(reason));
         return text.toString();

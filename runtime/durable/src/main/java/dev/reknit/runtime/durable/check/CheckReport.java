@@ -45,16 +45,23 @@ public final class CheckReport {
 
         public Map<String, Object> asMap() {
             return new TreeMap<>(Map.of(
-                    "name", first.name(),
-                    "objects", objects,
-                    "example", example == null ? "" : example.toString(),
-                    "accepted", isAccepted,
-                    "fails", fails(),
-                    "texts", List.copyOf(texts)));
+                    "name",
+                    first.name(),
+                    "objects",
+                    objects,
+                    "example",
+                    example == null ? "" : example.toString(),
+                    "accepted",
+                    isAccepted,
+                    "fails",
+                    fails(),
+                    "texts",
+                    List.copyOf(texts)));
         }
 
         private String heading() {
-            return (fails() ? "FAIL  " : isAccepted ? "ok    " : "note  ") + first.name()
+            return (fails() ? "FAIL  " : isAccepted ? "ok    " : "note  ")
+                    + first.name()
                     + (example == null ? "" : " (" + count(objects, "object"))
                     + (example == null ? "" : fails() && example.key() != null ? ", such as " + example + ")" : ")");
         }
@@ -142,7 +149,8 @@ public final class CheckReport {
         String checked = count(objects, "object") + " checked. ";
         if (!failing.isEmpty()) {
             lines.add(checked + count(failing.size(), "difference") + " found. To accept an intended one: "
-                    + howToAccept.formatted(failing.get(failing.size() - 1).first.name()));
+                    + howToAccept.formatted(
+                            failing.get(failing.size() - 1).first.name()));
         } else if (unused().size() < accepted.size()) {
             lines.add(checked + "All differences are accepted.");
         } else {

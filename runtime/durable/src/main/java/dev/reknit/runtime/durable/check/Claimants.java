@@ -35,7 +35,8 @@ final class Claimants {
     List<DurableClass> named(String name) {
         return byName.computeIfAbsent(
                 name,
-                any -> Stream.<Class<?>>concat(classes.stream(), Stream.ofNullable(loader.apply(name))).distinct()
+                any -> Stream.<Class<?>>concat(classes.stream(), Stream.ofNullable(loader.apply(name)))
+                        .distinct()
                         .filter(each -> !Modifier.isAbstract(each.getModifiers()) && isNamed(each, name))
                         .map(Claimants::initialize)
                         .toList());
@@ -77,7 +78,8 @@ final class Claimants {
         }
         return keyType == null || key == null || isKey(type, keyType, key)
                 ? null
-                : "No " + keyType.getName() + " has the stored key. Restore the former " + (keyType.isEnum() ? "constant." : "type of the @Key.");
+                : "No " + keyType.getName() + " has the stored key. Restore the former "
+                        + (keyType.isEnum() ? "constant." : "type of the @Key.");
     }
 
     private static boolean isKey(DurableClass type, Class<?> keyType, String key) {

@@ -138,8 +138,8 @@ final class ObjectCheck {
                             decoding.arguments(bytes, 0, bytes.length, invoker.stored(), invoker.today(), known),
                             known.values());
             arguments.reportClasses();
-            found.add(new Difference(
-                    Effect.UNCHECKED, subject, "Pending calls fit the method, but were not replayed."));
+            found.add(
+                    new Difference(Effect.UNCHECKED, subject, "Pending calls fit the method, but were not replayed."));
         } catch (ReplayException | StateReadException impossible) {
             requireLoadable(arguments);
             String reason = impossible instanceof ReplayException replay
@@ -157,7 +157,8 @@ final class ObjectCheck {
     private void requireLoadable(ReadRehearsal read) {
         for (StoredClass each : read.loader().stored().classes()) {
             try {
-                var unused = Class.forName(each.descriptor.name(), false, type.type().getClassLoader())
+                var unused = Class.forName(
+                                each.descriptor.name(), false, type.type().getClassLoader())
                         .getDeclaredFields();
             } catch (ClassNotFoundException removed) {
                 continue;

@@ -8,11 +8,11 @@ import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
-import dev.reknit.runtime.store.internal.ForwardingFolder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +50,10 @@ final class ReadOnlyStore implements AutoCloseable {
         packs = index.leases().current();
         ascending = new PackCursor(packs.all());
         log = view.directAccess().log();
-        index.directory().all().keySet().forEach(each -> aliases.addAll(index.resolver().aliases(each)));
+        index.directory()
+                .all()
+                .keySet()
+                .forEach(each -> aliases.addAll(index.resolver().aliases(each)));
     }
 
     private static StoreView intact(Folder folder, @Nullable KeyProvider keys) {

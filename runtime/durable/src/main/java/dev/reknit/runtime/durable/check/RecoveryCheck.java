@@ -15,11 +15,11 @@ import dev.reknit.runtime.store.StoreView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Function;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,11 @@ public final class RecoveryCheck {
      * @param byName returns the durable class with a binary name, or null; for classes that the list may lack
      * @param store the name under which the application opens the store
      */
-    public RecoveryCheck(Collection<Class<?>> classes, Function<String, @Nullable Class<?>> byName, String store, CheckReport report) {
+    public RecoveryCheck(
+            Collection<Class<?>> classes,
+            Function<String, @Nullable Class<?>> byName,
+            String store,
+            CheckReport report) {
         this.claimants = new Claimants(classes, byName, store);
         this.report = report;
     }
@@ -117,7 +121,8 @@ public final class RecoveryCheck {
         } catch (StateRecoveryException twoStates) {
             return Set.of(new Difference(Effect.REJECTED, type.name(), twoStates.getMessage() + '.'));
         } catch (LinkageError failure) {
-            throw BuildException.notLoaded("a class in the state of " + type.type().getName(), failure);
+            throw BuildException.notLoaded(
+                    "a class in the state of " + type.type().getName(), failure);
         } finally {
             store.release(own);
         }
@@ -140,6 +145,8 @@ public final class RecoveryCheck {
     /** Returns the note for a store that has workflow runs. */
     public static Difference uncheckedRuns() {
         return new Difference(
-                Effect.UNCHECKED, RUNS, "Workflow runs need the application's code. Test them with WorkflowHistories.replayUnfinished.");
+                Effect.UNCHECKED,
+                RUNS,
+                "Workflow runs need the application's code. Test them with WorkflowHistories.replayUnfinished.");
     }
 }

@@ -49,7 +49,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadRehearsal {
     private static final Difference ASSUMPTION = new Difference(
-            Effect.UNCHECKED, "constructors", "They are assumed to put objects like the stored ones into final fields.");
+            Effect.UNCHECKED,
+            "constructors",
+            "They are assumed to put objects like the stored ones into final fields.");
 
     private final ObjectLoader graph;
     private final StoredGraph stored;
@@ -84,7 +86,8 @@ public final class ReadRehearsal {
             graph.prepare(root);
             int slot = stored.slot(number);
             Serializer saved = graph.serializer(stored.typeOf(slot));
-            FinalFields.checkRoot(root, stored.typeOf(slot).descriptor, saved instanceof SaveableSerializer ? saved : null);
+            FinalFields.checkRoot(
+                    root, stored.typeOf(slot).descriptor, saved instanceof SaveableSerializer ? saved : null);
             isInFinals = true;
             restore(slot, root, false);
             isInFinals = false;
@@ -208,7 +211,9 @@ public final class ReadRehearsal {
     private boolean collectParts(long number, List<Long> parts) {
         int slot = stored.slot(number);
         StoredClass type = stored.typeOf(slot);
-        if (!type.descriptor.isFixed() || type.descriptor.kind() == Kind.OBJECT || stored.slots().objects[slot] != null) {
+        if (!type.descriptor.isFixed()
+                || type.descriptor.kind() == Kind.OBJECT
+                || stored.slots().objects[slot] != null) {
             substituteCollection(number);
             return parts.add(number);
         }
@@ -285,7 +290,9 @@ public final class ReadRehearsal {
     /** Returns the object with a number, and creates it if necessary; null if the number is not stored. */
     public @Nullable Object find(long number) {
         int slot = stored.slots().find(number);
-        return slot < 0 ? null : stored.slots().objects[slot] != null ? stored.slots().objects[slot] : graph.read(number);
+        return slot < 0
+                ? null
+                : stored.slots().objects[slot] != null ? stored.slots().objects[slot] : graph.read(number);
     }
 
     /** Reports how the classes that have been read so far differ from the stored ones. */
