@@ -49,11 +49,13 @@ final class UnfinishedRuns {
     }
 
     private void replay(RunShard shard) {
-        shard.forEach(run -> {
-            if (!run.state().hasEnded()) {
-                replay(run, shard.history(run));
+        List<StoredRun> all = new ArrayList<>();
+        shard.forEach(all::add); // A body must not run within a method of the shard, which is a checkpointed call.
+        for (StoredRun each : all) {
+            if (!each.state().hasEnded()) {
+                replay(each, shard.history(each));
             }
-        });
+        }
     }
 
     private void replay(StoredRun run, List<StoredRecord> history) {
