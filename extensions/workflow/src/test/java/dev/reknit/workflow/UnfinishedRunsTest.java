@@ -162,7 +162,9 @@ class UnfinishedRunsTest {
         deploy(deployed, store, 36, () -> {
             time.advance(Duration.ofHours(11));
             for (String key : KEYS) {
-                boolean isBlocked = Workflows.find("program", key).orElseThrow().state() == RunState.BLOCKED;
+                boolean isBlocked = Workflows.find("program", key)
+                        .filter(run -> run.state() == RunState.BLOCKED)
+                        .isPresent();
                 assertThat(failure.toString().matches("(?s).*program " + key + "[,:].*"))
                         .as("%s, run %s: %s", context, key, failure)
                         .isEqualTo(isBlocked);
