@@ -33,6 +33,7 @@ class LocationParsingTest {
             Place new File directory
             Place new File new
             ReknitAgent new File source.getLocation
+            ApplicationClasses Path.of jar.getJarFileURL
             RenamedClasses Path.of URI.create
             ReportMojo Path.of each
             SelfAttach Path.of System.getProperty
