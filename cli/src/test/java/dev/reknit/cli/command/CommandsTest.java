@@ -307,7 +307,7 @@ class CommandsTest {
                                 2,
                                 "",
                                 "reknit: There is no command frobnicate. There are: list, show, log, diff, holders, in-doubt, doubts,"
-                                        + " runs, verify, repair, copy, compact, backup, backups, files, restore, forget, init, rekey, standby,"
+                                        + " runs, verify, check, repair, copy, compact, backup, backups, files, restore, forget, init, rekey, standby,"
                                         + " takeover, generations, stranded, quorum, export,"
                                         + " console, status, reliability, top, events, breaker, cluster, recover, checkpoint, generate-completion.\nMore: reknit --help\n"));
         assertThat(Shelf.run().err()).contains("Usage: reknit");

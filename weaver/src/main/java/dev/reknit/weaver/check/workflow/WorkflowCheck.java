@@ -47,7 +47,7 @@ public final class WorkflowCheck implements Check {
             problems.error(subject, "concurrency", concurrency, "0 to " + MAX_CONCURRENCY, "is out of range");
         }
         if (subject.annotation().isWritten("failOn") && subject.annotation().isDefault("failOn")) {
-            problems.error(subject, "has an empty failOn; list the exceptions that fail a run");
+            problems.error(subject, "failOn", List.of(), "the exceptions that fail a run", "is empty");
         }
         if (method.keys().size() > 1) {
             problems.error(subject, "has several @Key parameters; keep one");

@@ -50,7 +50,7 @@ final class WorkflowCases {
         }
 
         @Workflow(failOn = {})
-        @Expect("error: @Workflow: has an empty failOn; list the exceptions that fail a run")
+        @Expect("error: @Workflow.failOn = {}: is empty; allowed: the exceptions that fail a run")
         void empty() {}
     }
 
