@@ -10,11 +10,13 @@ import org.springframework.cloud.client.circuitbreaker.Customizer;
 import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreakerFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 
 /**
  * Provides Spring Cloud's circuit breaker factories, unless the application has its own. The factories are deliberately
  * registered too late for Spring Cloud to wrap each {@code @HttpExchange} client, because wrapping would change the
- * client's exceptions; see {@link ReknitHttpServicesAutoConfiguration}.
+ * client's exceptions; see {@link ReknitHttpServicesAutoConfiguration}. They are fallback beans, because a test's
+ * mock of another factory is registered after the conditions are evaluated.
  */
 @AutoConfiguration(
         beforeName = ReknitCloudAutoConfiguration.FEIGN,
@@ -29,6 +31,7 @@ public class ReknitCloudAutoConfiguration {
     static final String COMMONS = "org.springframework.cloud.client.CommonsClientAutoConfiguration";
 
     @Bean
+    @Fallback
     @ConditionalOnMissingBean(CircuitBreakerFactory.class)
     ReknitCircuitBreakerFactory reknitCircuitBreakerFactory(
             ObjectProvider<Customizer<ReknitCircuitBreakerFactory>> customizers) {
@@ -45,6 +48,7 @@ public class ReknitCloudAutoConfiguration {
     @ConditionalOnClass(Publishers.class)
     static class Reactive {
         @Bean
+        @Fallback
         @ConditionalOnMissingBean(ReactiveCircuitBreakerFactory.class)
         ReknitReactiveCircuitBreakerFactory reknitReactiveCircuitBreakerFactory(
                 ObjectProvider<Customizer<ReknitReactiveCircuitBreakerFactory>> customizers) {

@@ -44,13 +44,15 @@ public final class ReknitReactiveCircuitBreakerFactory extends ReactiveCircuitBr
 
     private record Guarding(Supplier<Guard> guard) implements ReactiveCircuitBreaker {
         @Override
-        public <T> Mono<T> run(Mono<T> call, Function<Throwable, Mono<T>> fallback) {
-            return Publishers.guard(guard.get(), call).onErrorResume(fallback);
+        public <T> Mono<T> run(Mono<T> call, @Nullable Function<Throwable, Mono<T>> fallback) {
+            Mono<T> guarded = Publishers.guard(guard.get(), call);
+            return fallback == null ? guarded : guarded.onErrorResume(fallback);
         }
 
         @Override
-        public <T> Flux<T> run(Flux<T> call, Function<Throwable, Flux<T>> fallback) {
-            return Publishers.guard(guard.get(), call).onErrorResume(fallback);
+        public <T> Flux<T> run(Flux<T> call, @Nullable Function<Throwable, Flux<T>> fallback) {
+            Flux<T> guarded = Publishers.guard(guard.get(), call);
+            return fallback == null ? guarded : guarded.onErrorResume(fallback);
         }
     }
 }

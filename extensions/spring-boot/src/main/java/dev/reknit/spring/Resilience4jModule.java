@@ -119,7 +119,10 @@ enum Resilience4jModule {
                     "writablestacktraceenabled" -> true;
             case "allowhealthindicatortofail", "enablerandomizedwait" -> value.equals("false");
             case "maxwaitdurationinhalfopenstate" -> value.matches("0[a-z]*|pt0s");
-            case "enabled" -> property.key().startsWith(Resilience4jCloud.ROOT) && value.equals("true");
+            case "enabled" ->
+                value.equals("true")
+                        && (property.key().startsWith(Resilience4jCloud.ROOT)
+                                || property.key().endsWith(".metrics.enabled"));
             default -> false;
         };
     }

@@ -25,6 +25,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** What Spring Cloud's factories give an id under the compatibility with Resilience4j. */
@@ -56,6 +57,19 @@ class CloudCompatibilityTest {
         return context.getBean(ReknitCircuitBreakerFactory.class)
                 .create("stock", "shop")
                 .run(server, failure -> failure);
+    }
+
+    @Test
+    void reactiveCall_withNullAsItsFallback_getsTheFailure() {
+        RuntimeException down = new IllegalStateException();
+        run(context -> {
+            var breaker =
+                    context.getBean(ReknitReactiveCircuitBreakerFactory.class).create("stock");
+            assertThatThrownBy(() -> breaker.run(Mono.error(down), null).block())
+                    .isSameAs(down);
+            assertThatThrownBy(() -> breaker.run(Flux.error(down), null).blockLast())
+                    .isSameAs(down);
+        });
     }
 
     @ParameterizedTest

@@ -269,6 +269,7 @@ class CompatibilityTest {
     @Test
     void keysThatAskForNothingMissing_areNotLogged(CapturedOutput log) {
         migrated.withPropertyValues(
+                        "resilience4j.retry.metrics.enabled=true",
                         BREAKER + "registerHealthIndicator=true",
                         BREAKER + "allowHealthIndicatorToFail=${fail:false}",
                         BREAKER + "automaticTransitionFromOpenToHalfOpenEnabled=true",

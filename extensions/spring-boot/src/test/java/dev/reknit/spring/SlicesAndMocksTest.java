@@ -17,12 +17,14 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
+import org.springframework.cloud.client.circuitbreaker.ConfigBuilder;
 import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreakerFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
 /** What the tests of an application get from the starter, and what they are not warned of. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -46,6 +48,13 @@ class SlicesAndMocksTest {
 
     @SpringBootTest(classes = OwnFactory.class, webEnvironment = WebEnvironment.NONE)
     static class SliceWithFactory extends Slice {}
+
+    abstract static class OtherFactory extends CircuitBreakerFactory<Object, ConfigBuilder<Object>> {}
+
+    abstract static class OtherReactiveFactory extends ReactiveCircuitBreakerFactory<Object, ConfigBuilder<Object>> {}
+
+    @MockitoBean(types = {OtherFactory.class, OtherReactiveFactory.class})
+    static class SliceWithMocks extends Slice {}
 
     @ContextConfiguration(classes = Empty.class)
     static class NoSlice {}
@@ -74,6 +83,14 @@ class SlicesAndMocksTest {
                 NoSlice.class,
                 context -> assertThat(context.getBeanNamesForType(CircuitBreakerFactory.class))
                         .isEmpty());
+    }
+
+    @Test
+    void slice_withMocksOfOtherFactories_injectsTheMocks() {
+        inContextOf(SliceWithMocks.class, context -> {
+            assertThat(context.getBean(CircuitBreakerFactory.class)).isInstanceOf(OtherFactory.class);
+            assertThat(context.getBean(ReactiveCircuitBreakerFactory.class)).isInstanceOf(OtherReactiveFactory.class);
+        });
     }
 
     interface Client {
