@@ -28,6 +28,10 @@ import org.openrewrite.java.marker.JavaProject;
 import org.openrewrite.java.marker.JavaSourceSet;
 import org.openrewrite.java.tree.JavaType;
 import org.openrewrite.maven.MavenParser;
+import org.openrewrite.maven.tree.MavenResolutionResult;
+import org.openrewrite.maven.tree.ResolvedDependency;
+import org.openrewrite.maven.tree.ResolvedGroupArtifactVersion;
+import org.openrewrite.maven.tree.Scope;
 import org.openrewrite.text.PlainText;
 
 /** A build in memory, with the markers that OpenRewrite's plugins give its files. A module is named by its folder. */
@@ -44,6 +48,9 @@ final class Project {
         "package reactor.core.publisher; public class Mono<T> implements org.reactivestreams.Publisher<T> {}",
         "package reactor.core.publisher; public class Flux<T> implements org.reactivestreams.Publisher<T> {}",
         "package org.springframework.boot.autoconfigure; public @interface SpringBootApplication {}",
+        """
+        package org.springframework.web.bind.annotation;
+        public @interface ExceptionHandler { Class<? extends Throwable>[] value() default {}; }""",
         "package org.springframework.cloud.circuitbreaker.resilience4j; public class Resilience4JConfigBuilder {}",
         """
         package org.springframework.cloud.client.circuitbreaker;
@@ -102,10 +109,22 @@ final class Project {
                 file.withMarkers(file.getMarkers().add(set)));
     }
 
-    Project pom(String module, String xml) {
+    /** Adds a POM, and the artifacts of Resilience4j that Maven resolves for it at run time. */
+    Project pom(String module, String xml, String... atRunTime) {
         MavenParser parser =
                 MavenParser.builder().skipDependencyResolution(true).build();
-        return add(module, "pom.xml", parser.parse(context, xml).findFirst().orElseThrow());
+        SourceFile pom = parser.parse(context, xml).findFirst().orElseThrow();
+        List<ResolvedDependency> resolved = Stream.of(atRunTime)
+                .map(each -> ResolvedDependency.builder()
+                        .gav(new ResolvedGroupArtifactVersion(null, "io.github.resilience4j", each, "2", null))
+                        .build())
+                .toList();
+        MavenResolutionResult model =
+                pom.getMarkers().findFirst(MavenResolutionResult.class).orElseThrow();
+        return add(
+                module,
+                "pom.xml",
+                pom.withMarkers(pom.getMarkers().setByType(model.withDependencies(Map.of(Scope.Runtime, resolved)))));
     }
 
     Project text(String module, String path, String text) {

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The recipes give each module of a Maven or Gradle build what it needs. */
 @Tag("integration")
@@ -174,6 +176,23 @@ class RecipeBuildsTest {
                 """);
         assertThat(changed.get("src/main/resources/application.properties"))
                 .contains("spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled = false");
+    }
+
+    /** The reactive starter has {@code resilience4j-bulkhead} only at run time, unless the build excludes it. */
+    @ParameterizedTest
+    @CsvSource({"maven, resilience4j-bulkhead, false", "maven, resilience4j-retry, true", "gradle, , false"})
+    void springCloud_keepsTheBulkheadsThatItHadAtRunTime(String tool, String atRunTime, boolean turnedOff) {
+        Project project = tool.equals("maven")
+                ? new Project().pom("", pom(""), atRunTime)
+                : new Project().text("", "build.gradle", "");
+        project.classPath(
+                        LIBRARY,
+                        "org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JConfigBuilder",
+                        "io.github.resilience4j.reactor.retry.RetryOperator")
+                .java("", "main", APPLICATION);
+
+        assertThat(migrate(project, RESILIENCE4J).containsKey("src/main/resources/application.properties"))
+                .isEqualTo(turnedOff);
     }
 
     @Test

@@ -25,6 +25,7 @@ class RecipeMarksTest {
     private static final String IMPORTS = """
             import java.util.concurrent.*;
             import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreaker;
+            import org.springframework.web.bind.annotation.ExceptionHandler;
             import reactor.core.publisher.*;
             """;
 
@@ -55,6 +56,29 @@ class RecipeMarksTest {
             resilience4j | EarlyFailure | @Retry(name = "a") CompletionStage<String> m() { return null; }
             resilience4j | TimeLimit | @TimeLimiter(name = "a") CompletableFuture<String> m() { return null; }
             resilience4j | `` | @CircuitBreaker(name = "a") CompletableFuture<String> m() { return null; }
+            resilience4j | BlockingTimeLimit | @TimeLimiter(name = "a") String m() { return null; }
+            resilience4j | Waiting | @RateLimiter(name = "a") CompletionStage<String> m() { return null; }
+            resilience4j | TimeLimit HeldPermit Waiting | @TimeLimiter(name = "a") @Bulkhead(name = "a") \
+                                                          CompletionStage<String> m() { return null; }
+            resilience4j | TimeLimit ThreadPool | @Bulkhead(name = "a", type = Bulkhead.Type.THREADPOOL) \
+                                                  @TimeLimiter(name = "a") CompletionStage<String> m() { return null; }
+            resilience4j | Interrupt | @Retry(name = "a") void m() throws InterruptedException {} \
+                                       @Retry(name = "a") void n() throws Exception {} \
+                                       @Bulkhead(name = "a") void o() throws InterruptedException {}
+            resilience4j | FallbackOverloads | @Retry(name = "a", fallbackMethod = "f") void m(int a) {} \
+                                               void f(int a, Exception e) {} void f(IOException e) {}
+            resilience4j | `` | @Retry(name = "a", fallbackMethod = "f") void m(int a) {} \
+                                void f(int a, IOException e) {} void f(Exception e) {}
+            resilience4j | Publisher UncheckedTimeout | static final String F = "f"; \
+                           @TimeLimiter(name = "a", fallbackMethod = F) Mono<String> m(int a) { return null; } \
+                           private Mono<String> f(int a, RuntimeException e) { return null; }
+            resilience4j | TimeLimit UncheckedTimeout | class Shop extends Base { \
+                           @TimeLimiter(name = "a", fallbackMethod = "f") CompletionStage<String> m() { return null; } } \
+                           class Base { CompletionStage<String> f(RuntimeException e) { return null; } }
+            resilience4j | Publisher | @TimeLimiter(name = "a", fallbackMethod = "f") Mono<String> m() { return null; } \
+                           Mono<String> f(IllegalStateException e) { return null; } void g(RuntimeException e) {}
+            resilience4j | Publisher | @Retry(name = "a", fallbackMethod = "f") Mono<String> m() { return null; } \
+                           Mono<String> f(RuntimeException e) { return null; }
             resilience4j | Lifecycle | @RateLimiter(name = "a") class Shop { @jakarta.annotation.PostConstruct void m() {} }
             resilience4j | Lifecycle | @RateLimiter(name = "a") class Shop { \
                                        @org.springframework.beans.factory.annotation.Autowired void setA(String a) {} }
@@ -100,6 +124,9 @@ class RecipeMarksTest {
             TimeoutException | Object type = java.util.concurrent.TimeoutException.class;
             TimeoutException | void m(Future<?> f) throws Exception { try { f.get(1, null); } catch (TimeoutException e) {} }
             `` | void m() throws TimeoutException { throw new java.util.concurrent.TimeoutException(); }
+            UncheckedTimeout | @ExceptionHandler void m(RuntimeException failure) {}
+            UncheckedTimeout | @ExceptionHandler({IOException.class, RuntimeException.class}) void m() {}
+            `` | @ExceptionHandler(IllegalStateException.class) void m(RuntimeException failure) {}
             Flux | Object m(ReactiveCircuitBreaker breaker, Flux<String> call) { return breaker.run(call); }
             `` | Object m(ReactiveCircuitBreaker breaker, Mono<String> call) { return breaker.run(call); }
             WrappedFailure | Object m(org.springframework.cloud.client.circuitbreaker.CircuitBreaker breaker) { \
@@ -112,6 +139,23 @@ class RecipeMarksTest {
         assertThat(marks(project.migrate(RESILIENCE4J).get(SHOP))).isEmpty();
         project.classPath(CLOUD_FACTORY).java("client", "main", "class Client {}");
         assertThat(marks(project.migrate(RESILIENCE4J).get(SHOP))).isEqualTo(marks);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "org.springframework.web.servlet.DispatcherServlet, CircuitBreaker, HttpStatus",
+        "org.springframework.web.reactive.DispatcherHandler, RateLimiter, HttpStatus",
+        "org.springframework.web.reactive.DispatcherHandler, Retry, ''",
+        "org.springframework.web.client.RestClient, CircuitBreaker, ''"
+    })
+    void webApplication_withAPolicyThatRejects_isMarked(String onClassPath, String policy, String marks) {
+        Map<String, String> changed = new Project()
+                .java("client", "main", source(RESILIENCE4J, "@" + policy + "(name = \"a\") void m() {}"))
+                .classPath(onClassPath)
+                .java("", "main", "@org.springframework.boot.autoconfigure.SpringBootApplication class Shop {}")
+                .migrate(RESILIENCE4J);
+
+        assertThat(marks(changed.getOrDefault(SHOP, ""))).isEqualTo(marks);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.openrewrite.SourceFile;
@@ -20,8 +21,15 @@ import org.openrewrite.java.tree.JavaType;
 
 /** What the steps know about the whole build, before any file is changed. A module is known by its folder. */
 public final class BuildSurvey {
+    static final String APPLICATION = "org.springframework.boot.autoconfigure.SpringBootApplication";
+
     private static final Path ROOT = Path.of("");
     private static final String CLOUD_FACTORY = "org.springframework.cloud.circuitbreaker.resilience4j.";
+
+    private static final Pattern REJECTING =
+            Pattern.compile("io\\.github\\.resilience4j\\.(circuitbreaker|ratelimiter|bulkhead)\\..*");
+    private static final Set<String> DISPATCHERS = Set.of(
+            "org.springframework.web.servlet.DispatcherServlet", "org.springframework.web.reactive.DispatcherHandler");
 
     /** These libraries retry only if Spring Retry is on the class path. */
     private static final Set<String> SPRING_RETRY_CLIENTS = Set.of(
@@ -35,6 +43,7 @@ public final class BuildSurvey {
     private final Map<UUID, ClassPath> classPaths = new HashMap<>();
     private final Map<String, String> aliases = new HashMap<>();
     private boolean timeLimits;
+    private boolean rejections;
     private boolean cloudFactory;
     private @Nullable Map<Path, ModuleNeeds> modules;
 
@@ -43,7 +52,12 @@ public final class BuildSurvey {
     private record Source(Path path, Optional<UUID> project, ModuleNeeds needs) {}
 
     private record ClassPath(
-            boolean library, boolean cloudFactory, boolean bulkhead, boolean reactor, boolean springRetryClient) {}
+            boolean library,
+            boolean cloudFactory,
+            boolean bulkhead,
+            boolean reactor,
+            boolean springRetryClient,
+            boolean web) {}
 
     BuildSurvey(OldLibrary library) {
         this.library = library;
@@ -77,12 +91,12 @@ public final class BuildSurvey {
         for (JavaType each : unit.getTypesInUse().getTypesInUse()) {
             String name = OldLibrary.name(each);
             timeLimits |= name.startsWith("io.github.resilience4j.timelimiter.");
-            if (name.equals("org.springframework.boot.autoconfigure.SpringBootApplication")
-                    && needs.hasMainSources
-                    && classPath.library()) {
+            rejections |= REJECTING.matcher(name).matches();
+            if (name.equals(APPLICATION) && needs.hasMainSources && classPath.library()) {
                 needs.mainArtifacts.add(ModuleNeeds.STARTER);
                 needs.withoutCloudBulkheads = classPath.cloudFactory() && !classPath.bulkhead();
                 if (classPath.reactor()) {
+                    needs.hadReactorOperators = true;
                     needs.mainArtifacts.add(ModuleNeeds.REACTOR);
                 }
             }
@@ -93,7 +107,7 @@ public final class BuildSurvey {
         return file.getMarkers()
                 .findFirst(JavaSourceSet.class)
                 .map(set -> classPaths.computeIfAbsent(set.getId(), id -> classPath(set)))
-                .orElse(new ClassPath(false, false, false, false, false));
+                .orElse(new ClassPath(false, false, false, false, false, false));
     }
 
     private ClassPath classPath(JavaSourceSet set) {
@@ -103,12 +117,33 @@ public final class BuildSurvey {
                 names.stream().anyMatch(each -> each.startsWith(CLOUD_FACTORY)),
                 names.contains("io.github.resilience4j.bulkhead.Bulkhead"),
                 names.stream().anyMatch(each -> each.startsWith("io.github.resilience4j.reactor.")),
-                names.stream().anyMatch(SPRING_RETRY_CLIENTS::contains));
+                names.stream().anyMatch(SPRING_RETRY_CLIENTS::contains),
+                names.stream().anyMatch(DISPATCHERS::contains));
     }
 
     /** Returns whether any module has a time limiter. Its exception can reach the handlers of other modules. */
     boolean hasTimeLimits() {
         return timeLimits || cloudFactory;
+    }
+
+    /** Returns whether a file is compiled with Spring MVC or WebFlux, and a policy in any module can reject calls. */
+    boolean answersRejections(SourceFile file) {
+        return rejections && classPath(file).web();
+    }
+
+    /**
+     * Returns whether a module is an application in which Spring Cloud's factory had no bulkheads. They needed
+     * {@code resilience4j-bulkhead} only at run time, and sources know only the compiler's class path. Maven's model
+     * knows the rest; without it, {@code resilience4j-reactor} is taken to bring the dependencies that it declares.
+     */
+    boolean hadNoCloudBulkheads(Path module, ModuleNeeds needs) {
+        return needs.withoutCloudBulkheads
+                && !buildFiles(module).stream()
+                        .filter(PomEdit::isPom)
+                        .findFirst()
+                        .map(pom ->
+                                new PomEdit(pom, library).runsWith("io.github.resilience4j", "resilience4j-bulkhead"))
+                        .orElse(needs.hadReactorOperators);
     }
 
     /** Returns whether Resilience4j implements Spring Cloud's factory in any module. */

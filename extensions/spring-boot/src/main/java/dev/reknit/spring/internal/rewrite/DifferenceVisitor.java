@@ -23,7 +23,6 @@ import org.openrewrite.java.tree.TypeUtils;
 final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
     private static final String MARKS = "marks";
     private static final String COMMENTS = "comments";
-    private static final String FLUX = "reactor.core.publisher.Flux";
 
     /** The annotations of methods that Spring calls on the bean itself, not on its proxy. */
     private static final Pattern CALLBACK =
@@ -33,8 +32,6 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
     private static final Pattern CALLBACK_INTERFACE =
             Pattern.compile("org\\.springframework\\.beans\\.factory\\.(Aware|InitializingBean|DisposableBean)");
     private static final String BOUND = "org.springframework.boot.context.properties.ConfigurationProperties";
-    private static final Pattern OTHER_REACTIVE_TYPE =
-            Pattern.compile("org\\.reactivestreams\\.Publisher|io\\.reactivex\\..*");
 
     private final OldLibrary library;
     private final BuildSurvey survey;
@@ -96,6 +93,12 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         if (type.getType() != null && hasGuardedCallbacks(type.getType())) {
             mark(ReviewMark.LIFECYCLE);
         }
+        markIf(
+                type.getLeadingAnnotations().stream()
+                                .anyMatch(
+                                        each -> OldLibrary.name(each.getType()).equals(BuildSurvey.APPLICATION))
+                        && survey.answersRejections(getCursor().firstEnclosingOrThrow(J.CompilationUnit.class)),
+                ReviewMark.HTTP_STATUS);
         return marked(super.visitClassDeclaration(type, context));
     }
 
@@ -114,32 +117,9 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
     public J.MethodDeclaration visitMethodDeclaration(J.MethodDeclaration method, ExecutionContext context) {
         JavaType.Method type = method.getMethodType();
         if (type != null) {
-            Set<String> policies = library.policies(type);
-            if (library == OldLibrary.RESILIENCE4J && !policies.containsAll(library.inheritedPolicies(type))) {
-                mark(ReviewMark.INHERITED_POLICY);
-            }
-            if (!policies.isEmpty()) {
-                markResult(type.getReturnType(), policies);
-            }
+            MethodDifferences.of(type, library, survey).forEach(this::mark);
         }
         return marked(super.visitMethodDeclaration(method, context));
-    }
-
-    private void markResult(JavaType result, Set<String> policies) {
-        boolean flux = TypeUtils.isAssignableTo(FLUX, result);
-        boolean publisher = flux || TypeUtils.isAssignableTo("reactor.core.publisher.Mono", result);
-        boolean stage = TypeUtils.isAssignableTo("java.util.concurrent.CompletionStage", result);
-        boolean future = TypeUtils.isAssignableTo("java.util.concurrent.Future", result);
-        if (library == OldLibrary.SPRING_RETRY) {
-            markIf(publisher || stage || future, ReviewMark.ASYNCHRONOUS_RESULT);
-            return;
-        }
-        markIf(publisher, ReviewMark.PUBLISHER);
-        markIf(flux, ReviewMark.FLUX);
-        markIf(!publisher && TypeUtils.isAssignableTo(OTHER_REACTIVE_TYPE, result), ReviewMark.REACTIVE_TYPE);
-        markIf(future && !stage, ReviewMark.FUTURE);
-        markIf(stage && policies.contains("Retry"), ReviewMark.EARLY_FAILURE);
-        markIf(stage && policies.contains("TimeLimiter"), ReviewMark.TIME_LIMIT);
     }
 
     @Override
@@ -233,7 +213,8 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
             markUse(OldLibrary.name(method.getDeclaringType()));
         }
         markIf(
-                isRunOf("ReactiveCircuitBreaker", method) && TypeUtils.isAssignableTo(FLUX, method.getReturnType()),
+                isRunOf("ReactiveCircuitBreaker", method)
+                        && TypeUtils.isAssignableTo(MethodDifferences.FLUX, method.getReturnType()),
                 ReviewMark.FLUX);
         markIf(
                 runsCloudBreaker

@@ -111,7 +111,9 @@ public final class MigrateBuild extends MigrationStep {
         if (old() != OldLibrary.RESILIENCE4J || !migrated) {
             return List.of();
         }
-        return needs.withoutCloudBulkheads ? List.of(COMPATIBILITY, NO_BULKHEADS) : List.of(COMPATIBILITY);
+        return survey.hadNoCloudBulkheads(module, needs)
+                ? List.of(COMPATIBILITY, NO_BULKHEADS)
+                : List.of(COMPATIBILITY);
     }
 
     private boolean declaresLibrary(SourceFile buildFile, BuildSurvey survey) {

@@ -28,8 +28,11 @@ final class ModuleNeeds {
     boolean weavesTests;
     boolean hasMainSources;
 
-    /** Whether this is an application in which Spring Cloud's factory had no bulkheads. */
+    /** Whether this is an application that is compiled with Spring Cloud's factory, but without bulkheads. */
     boolean withoutCloudBulkheads;
+
+    /** Whether this is an application that is compiled with {@code resilience4j-reactor}. */
+    boolean hadReactorOperators;
 
     /** Returns the artifacts that take the place of one of the old library. */
     static List<String> replacements(String artifact) {
@@ -52,6 +55,7 @@ final class ModuleNeeds {
         weavesMain |= other.weavesMain;
         weavesTests |= other.weavesTests;
         withoutCloudBulkheads |= other.withoutCloudBulkheads;
+        hadReactorOperators |= other.hadReactorOperators;
         hasMainSources |= other.hasMainSources;
     }
 

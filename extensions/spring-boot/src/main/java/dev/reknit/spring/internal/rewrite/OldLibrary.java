@@ -117,7 +117,7 @@ enum OldLibrary {
         return TypeUtils.findOverriddenMethod(method).orElse(null);
     }
 
-    private static List<JavaType.FullyQualified> supertypes(JavaType.FullyQualified type) {
+    static List<JavaType.FullyQualified> supertypes(JavaType.FullyQualified type) {
         List<JavaType.FullyQualified> direct = new ArrayList<>(type.getInterfaces());
         if (type.getSupertype() != null) {
             direct.add(type.getSupertype());

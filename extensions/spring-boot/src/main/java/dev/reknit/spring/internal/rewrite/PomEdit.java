@@ -11,6 +11,7 @@ import org.openrewrite.SourceFile;
 import org.openrewrite.internal.ListUtils;
 import org.openrewrite.maven.tree.MavenResolutionResult;
 import org.openrewrite.maven.tree.ResolvedDependency;
+import org.openrewrite.maven.tree.Scope;
 import org.openrewrite.xml.tree.Content;
 import org.openrewrite.xml.tree.Xml;
 
@@ -40,6 +41,11 @@ final class PomEdit {
     static boolean isPom(SourceFile file) {
         return file instanceof Xml.Document
                 && file.getMarkers().findFirst(MavenResolutionResult.class).isPresent();
+    }
+
+    /** Returns whether an artifact is on the module's class path at run time, also as a transitive dependency. */
+    boolean runsWith(String group, String artifact) {
+        return !model.findDependencies(group, artifact, Scope.Runtime).isEmpty();
     }
 
     boolean declaresLibrary() {

@@ -52,6 +52,34 @@ enum ReviewMark {
             "TimeLimit",
             "The time limit now includes the time before the stage is returned.",
             "If the body blocks, raise the limit or move that work to the caller."),
+    BLOCKING_TIME_LIMIT(
+            "BlockingTimeLimit",
+            "With this result type, a time limiter failed each call, and the method now runs until it is interrupted.",
+            "Remove Timeout if the method must not be interrupted."),
+    HELD_PERMIT(
+            "HeldPermit",
+            "A stage that timed out kept its permit until it ended, and now keeps it for at most gracePeriod.",
+            "Raise gracePeriod if the limit must hold for such stages."),
+    WAITING(
+            "Waiting",
+            "A call that waits for a permit blocked its caller, and now returns its stage at once.",
+            "If that slowed a producer down, let the producer wait for the stage."),
+    INTERRUPT(
+            "Interrupt",
+            "An InterruptedException was retried, and no longer is.",
+            "To retry it, list it in retryExceptions."),
+    FALLBACK_OVERLOADS(
+            "FallbackOverloads",
+            "The fallback with the parameters now wins over one without them, even if its exception is less specific.",
+            "Give all overloads the parameters."),
+    HTTP_STATUS(
+            "HttpStatus",
+            "An unhandled rejection by a breaker, bulkhead or rate limit was answered with 500, and now with 503 or 429.",
+            "Adapt clients and tests, or set reknit.web.rejections to false."),
+    UNCHECKED_TIMEOUT(
+            "UncheckedTimeout",
+            "A fallback or handler for RuntimeException missed timeouts, and now gets them.",
+            "To pass them on, test for dev.reknit.TimeoutException there."),
     TIMEOUT_EXCEPTION(
             "TimeoutException",
             "A time limit, also that of Spring Cloud, now throws dev.reknit.TimeoutException instead of the JDK's.",
