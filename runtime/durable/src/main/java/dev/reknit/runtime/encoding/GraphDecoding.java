@@ -81,6 +81,11 @@ public final class GraphDecoding {
         return loader.replaced();
     }
 
+    /** Returns the classes of saved objects with mutable contents, for which a final field keeps another class. */
+    public List<String> skippedClasses() {
+        return loader.skipped();
+    }
+
     /** Returns the static fields, as {@code Class.field}, that hold an object which {@link #fill} has changed. */
     public List<String> overwrittenStatics() {
         return loader.overwrittenStatics();

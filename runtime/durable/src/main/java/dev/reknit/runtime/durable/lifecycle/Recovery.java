@@ -285,6 +285,9 @@ public final class Recovery implements ReplayListener {
         reportCollapsed(decoding.collapsed());
         reportUnknown(decoding.unknownFields());
         reportFinal(decoding.differingFinalFields());
+        for (String saved : decoding.skippedClasses()) {
+            reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "the one that held a " + saved);
+        }
         for (String field : decoding.replacedFinalFields()) {
             reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, field);
         }

@@ -36,6 +36,9 @@ final class ConstructedObjects {
     /** The final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
     private final List<String> differing = new ArrayList<>(0);
 
+    /** The classes of the saved objects whose mutable contents are lost, because a final field keeps another one. */
+    private final List<String> skipped = new ArrayList<>(0);
+
     /** Actions to run once all final fields have been paired with saved objects. */
     private final List<Runnable> afterFinals = new ArrayList<>(0);
 
@@ -159,13 +162,16 @@ final class ConstructedObjects {
     private void refillFixed(int slot, Object there, Serializer today) {
         StoredClass type = stored.typeOf(slot);
         String name = type.descriptor.name();
+        boolean isOther = !name.equals(today.descriptor().name());
         if (name.equals(Descriptor.AS_LIST)) {
-            if (name.equals(today.descriptor().name()) && slots.objects[slot] == null) {
+            if (!isOther && slots.objects[slot] == null) {
                 slots.objects[slot] = there;
                 if (recovered != null) {
                     recovered.filled(there);
                 }
                 afterFinals.add(() -> replaceElements(slot, there));
+            } else if (isOther) {
+                skip(name);
             }
         } else if (there instanceof Record && type.descriptor.kind() == Kind.OBJECT && !type.descriptor.isFixed()) {
             throw new StateReadException("A final field leads to a record, and the saved state has a mutable " + name
@@ -176,8 +182,17 @@ final class ConstructedObjects {
                     : today == ResolvedClass.of(type).serializer(graph.types());
             if (isAlike) {
                 fixed.refill(slot, there);
+            } else {
+                skip(name);
             }
+        } else if (!type.descriptor.isFixed() && isOther) {
+            skip(name);
         }
+    }
+
+    private void skip(String savedClass) {
+        skipped.add(savedClass);
+        graph.outdated(); // The constructed object is in no checkpoint, so later changes cannot build on one.
     }
 
     @SuppressWarnings("unchecked") // The elements were saved from the list in this field.
@@ -205,6 +220,10 @@ final class ConstructedObjects {
         return ofObjects.isEmpty()
                 ? differing
                 : Stream.concat(differing.stream(), ofObjects.stream()).toList();
+    }
+
+    List<String> skipped() {
+        return skipped;
     }
 
     /** Returns the static fields, as {@code Class.field}, that hold an object which filling has changed. */

@@ -744,6 +744,11 @@ public final class ObjectLoader implements ReadContext {
         return finals.differing();
     }
 
+    /** See {@link GraphDecoding#skippedClasses}. */
+    public List<String> skipped() {
+        return finals.skipped();
+    }
+
     /** See {@link GraphDecoding#overwrittenStatics}. */
     public List<String> overwrittenStatics() {
         return finals.overwrittenStatics();

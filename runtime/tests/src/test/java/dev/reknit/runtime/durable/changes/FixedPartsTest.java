@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -254,6 +255,44 @@ class FixedPartsTest {
         save(() -> List.of(new Rule(), Set.of(new Rule(), new Rule())));
         try (World world = new World(disk)) {
             assertThat(new Holder(() -> List.of("new")).part).isEqualTo(List.of("new"));
+            assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
+        }
+    }
+
+    record Renamed(String name, Object first, int size, Object second) {}
+
+    @Test
+    void recordOfAnotherClass_isReported_andItsChangesAreSaved() {
+        assertReportedAndSaved(
+                () -> new Pair("a", new Counter(), 0, ""),
+                counter -> new Renamed("a", counter, 0, ""),
+                Pair.class.getName());
+    }
+
+    @Test
+    void immutableListForAMutableOne_isReported_andItsChangesAreSaved() {
+        assertReportedAndSaved(() -> new ArrayList<>(List.of(new Counter())), List::of, "java.util.ArrayList");
+    }
+
+    @Test
+    void immutableListForAnAsList_isReported_andItsChangesAreSaved() {
+        assertReportedAndSaved(() -> Arrays.asList(new Counter()), List::of, "asList");
+    }
+
+    private void assertReportedAndSaved(Supplier<Object> former, Function<Counter, Object> next, String savedClass) {
+        save(former);
+        try (World world = new World(disk)) {
+            Counter counter = new Counter();
+            Holder holder = new Holder(() -> next.apply(counter));
+            assertThat(world.value(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "fields"))
+                    .contains(savedClass);
+            counter.count = 7;
+            Checkpoints.checkpoint(holder);
+        }
+        try (World world = new World(disk)) {
+            Counter counter = new Counter();
+            assertThat(new Holder(() -> next.apply(counter)).part).isNotNull();
+            assertThat(counter.count).isEqualTo(7);
             assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
         }
     }
