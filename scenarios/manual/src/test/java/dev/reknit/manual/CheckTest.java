@@ -230,6 +230,33 @@ class CheckTest {
         next.run(Map.of("folder", store.toString()));
     }
 
+    @Test
+    void twoStates_ofWhichNoneIsTheOwn_areResolvedByTheAdvice() throws Exception {
+        String members = "{ int n; @Journaled void add(int more) { n += more; } }";
+        deploy("@Checkpointed class A" + members + "@Checkpointed class B" + members
+                + "class Main { Main() { new A().add(1); new B().add(2); } }");
+        String merged = "@FormerNames({[[\"A\",|]] \"B\"}) @Checkpointed class C" + members
+                + "class Main { Main() { if (new C().n != 2) { throw new AssertionError(); } } }";
+
+        check(version(merged, 1).woven()).is(1, "to continue with the other, remove \"A\" instead");
+
+        version(merged, 2).run(Map.of("folder", store.toString()));
+    }
+
+    @Test
+    void twoStates_ofWhichOneIsTheOwn_areResolvedByTheAdvice() throws Exception {
+        String members = "{ @Key final String id = \"a\"; int n; @Journaled void add(int more) { n += more; } }";
+        deploy("@Checkpointed class A" + members + "@Checkpointed class B" + members
+                + "class Main { Main() { new A().add(1); new B().add(2); } }");
+        String merged = "@FormerNames(\"A\") @Checkpointed[[|(name = \"A\")]] class B" + members
+                + "class Main { Main() { if (new B().n != 1) { throw new AssertionError(); } } }";
+
+        check(version(merged, 1).woven())
+                .is(1, "@Checkpointed(name = \"A\"), and keep @FormerNames", "all keys under the name B");
+
+        version(merged, 2).run(Map.of("folder", store.toString()));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void constructedCollections_needNoStoredComparatorOrEnumType(boolean recoverFinals) throws Exception {

@@ -88,9 +88,16 @@ public final class FormerNameResolver {
                         + ", and neither descends from the other. The application ran without @FormerNames in"
                         + " between, or was downgraded. Nothing was changed. To continue with " + one + ", remove \""
                         + other.name()
-                        + "\" from @FormerNames; to continue with the other, give the class @Checkpointed(name = \""
-                        + other.name() + "\")",
+                        + "\" from @FormerNames; to continue with the other, " + remedy(own, one, other),
                 null);
+    }
+
+    private static String remedy(Identity own, Identity unwanted, Identity wanted) {
+        if (!unwanted.equals(own)) {
+            return "remove \"" + unwanted.name() + "\" instead";
+        }
+        return "give the class @Checkpointed(name = \"" + wanted.name() + "\"), and keep @FormerNames"
+                + (own.key() == null ? "" : ". That abandons the states of all keys under the name " + own.name());
     }
 
     private boolean goesOn(Identity from, Identity other) {
