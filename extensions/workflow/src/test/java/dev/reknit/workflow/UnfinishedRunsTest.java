@@ -81,7 +81,7 @@ class UnfinishedRunsTest {
     }
 
     /** Serves a program from a folder, as a new process would at the given hour. */
-    private void deploy(Program program, Path folder, int hour, Work work) throws Exception {
+    private void deploy(Object program, Path folder, int hour, Work work) throws Exception {
         time = VirtualTime.autoAdvancing();
         time.advance(Duration.ofHours(hour));
         Environment environment = new Environment(time, time, new Random(1));
@@ -195,6 +195,46 @@ class UnfinishedRunsTest {
                 0,
                 () -> assertThat(WorkflowHistories.replayUnfinished(store))
                         .isEqualTo(Map.of("extra", List.of("program b", "program c"))));
+    }
+
+    /** The reason of a run that {@code charge} has blocked differs with {@code failOn}. */
+    static class Payments {
+        @Workflow(name = "pay")
+        void pay(@Key String key) {
+            charge();
+        }
+
+        @Step
+        void charge() {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    static class DeclaredPayments {
+        @Workflow(name = "pay", failOn = IllegalStateException.class)
+        void pay(@Key String key) {
+            charge();
+        }
+
+        @Step
+        void charge() {}
+    }
+
+    @Test
+    void runThatAStepHasBlocked_passes_althoughItsReasonIsReworded() throws Exception {
+        Path store = root.resolve("store");
+        Payments old = new Payments();
+        deploy(old, store, 0, () -> {
+            WorkflowRun run = Workflows.start(() -> old.pay("a"));
+            time.advance(Duration.ZERO);
+            assertThat(run.state()).isEqualTo(RunState.BLOCKED);
+        });
+
+        deploy(
+                new DeclaredPayments(),
+                root.resolve("empty"),
+                0,
+                () -> assertThat(WorkflowHistories.replayUnfinished(store)).isEmpty());
     }
 
     @Test

@@ -70,11 +70,18 @@ final class UnfinishedRuns {
         Execution execution = new Execution(served, claimed(run), false);
         Halt stop = execution.verify(history);
         execution.patches.forEachDeclined(patch -> add(oldBranches, patch, run));
-        boolean isKnown = run.state() == RunState.BLOCKED && run.reason().equals(stop.reason);
+        boolean isKnown = run.state() == RunState.BLOCKED
+                && (run.reason().equals(stop.reason) || isBlockedBy(execution.bugs.blockingStep(), history));
         if (stop.state == RunState.BLOCKED && !isKnown) {
             add(stuck, stop.reason, run);
             firstCause = firstCause == null ? stop.getCause() : firstCause;
         }
+    }
+
+    /** The same step may block a run with a reason that another release or {@code failOn} has reworded. */
+    private static boolean isBlockedBy(int step, List<StoredRecord> history) {
+        StoredRecord block = new Replay(history).lastBlock();
+        return step != 0 && block != null && block.position() == step;
     }
 
     /** Returns the run as the next process would get it. The counts decide whether it may take a patch. */
