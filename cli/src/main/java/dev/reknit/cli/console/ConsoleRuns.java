@@ -5,6 +5,7 @@ import dev.reknit.cli.text.Texts;
 import dev.reknit.console.Query;
 import dev.reknit.console.Secrets;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunReader.Detail;
 import dev.reknit.workflow.internal.RunReader.Report;
@@ -67,14 +68,14 @@ final class ConsoleRuns {
         return new RunReader.Query(query.text("workflow"), state, query.text("search"), since, retrying, true, after);
     }
 
-    /** Returns the commands that the run accepts and that have an effect. */
-    private static List<String> actions(Report report) {
+    /** Returns the commands that the run accepts without a confirmation, and that have an effect. */
+    static List<String> actions(Report report) {
         Summary summary = report.summary();
         RunState state = summary.run().state();
         boolean compensated =
                 report.records().stream().anyMatch(each -> each.entry().position() < 0);
         List<String> actions = new ArrayList<>();
-        if (state == RunState.BLOCKED
+        if ((state == RunState.BLOCKED && !Operations.needsForce(report))
                 || (state == RunState.FAILED && !compensated)
                 || (state == RunState.WAITING && summary.activity() == RunReader.Activity.RETRYING)) {
             actions.add("retry");

@@ -157,14 +157,34 @@ public final class Operations implements WorkflowsMXBean {
         if (run.state() != RunState.BLOCKED) {
             return "";
         }
-        List<StoredRecord> history = store.index().records(run);
-        StoredRecord block = new Replay(history).lastBlock();
-        List<String> later =
-                block == null || block.position() == 0 ? List.of() : Bugs.stepsAfter(block.position(), history);
+        List<String> later = stepsOfHandler(store.index().records(run));
         return later.isEmpty()
                 ? ""
                 : "After the failed step, its body has called " + String.join(", ", later)
                         + ", which a retry does not reverse";
+    }
+
+    /** Returns whether only {@link #forceRetry} resumes a run. */
+    public static boolean needsForce(Report report) {
+        return report.summary().run().state() == RunState.BLOCKED
+                && !stepsOfHandler(report.records().stream()
+                                .map(Detail::entry)
+                                .map(Operations::withoutPayload)
+                                .toList())
+                        .isEmpty();
+    }
+
+    private static StoredRecord withoutPayload(Entry entry) {
+        return new StoredRecord(
+                0, entry.position(), Kind.valueOf(entry.kind()), entry.name(), entry.time(), 0, "", new byte[0]);
+    }
+
+    /** Returns the steps that the body has called after the step that blocks its run. */
+    private static List<String> stepsOfHandler(List<StoredRecord> history) {
+        StoredRecord last = history.isEmpty() ? null : history.get(history.size() - 1);
+        return last == null || last.kind() != Kind.BLOCK || last.position() == 0
+                ? List.of()
+                : Bugs.stepsAfter(last.position(), history);
     }
 
     void retry(StoredRun run, boolean force) {

@@ -3,6 +3,7 @@ package dev.reknit.scenarios.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Checkout;
+import com.acme.Refunds;
 import dev.reknit.cli.Reknit;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
@@ -175,6 +176,27 @@ class RunsCommandTest {
                 .contains("delete 11 runs");
         assertThat(runs(0, place, "delete Checkout.transfer --state waiting")).contains("0 runs. Skipped 20");
         assertThat(runs(0, place, "retry Checkout.mail --state failed --json")).contains("\"changed\":44");
+    }
+
+    @Test
+    void runWhoseHandlerHasCalledAStep_isRetriedOnlyWithForce() throws IOException {
+        try (Jvm shop = Jvm.start(folder, Refunds.class.getName())) {
+            long pid = shop.process().pid();
+            assertThat(shop.readLine()).isEqualTo("blocked");
+
+            assertThat(runs(3, pid, "retry order refunded")).contains("has called refund", "--force");
+            assertThat(runs(2, pid, "retry order --state blocked --force")).contains("needs a NAME and KEY");
+            assertThat(runs(2, pid, "cancel order refunded --force")).contains("only to retry");
+            assertThat(runs(0, pid, "retry order --state blocked"))
+                    .contains("retry 1 run. Skipped 1", "--force", "order \"refunded\"")
+                    .doesNotContain("untouched");
+            assertThat(shop.ask("untouched")).isEqualTo("shipped");
+            assertThat(runs(0, pid, "retry order --state blocked --json"))
+                    .contains("\"changed\":0", "\"needForce\":[{\"name\":\"order\",\"key\":\"refunded\"");
+
+            runs(0, pid, "retry order refunded --force");
+            assertThat(shop.ask("refunded")).isEqualTo("shipped");
+        }
     }
 
     @Test
