@@ -430,6 +430,12 @@ public final class StateReader extends ByteInput {
         graph.finishPartsOf(slot);
     }
 
+    /** Calls {@link ReadContext#mergedKeys} for the collection under construction. */
+    @Internal
+    public void mergedKeys(String collection) {
+        graph.mergedKeys(slot, collection);
+    }
+
     /** Calls {@link ReadContext#foundEager} for the record under construction. */
     @Internal
     public boolean foundEager() {

@@ -72,11 +72,15 @@ public final class ImmutableCollectionSerializers extends Serializer {
                 new ImmutableCollectionSerializers(Collection.class, "java.util.Collections." + name, contents, make));
     }
 
-    private static void sets(String name, Function<List<Object>, Object> of, Object... samples) {
+    private static void sets(String name, Function<List<Object>, Set<Object>> of, Object... samples) {
         Function<StateReader, Object> make = from -> {
             List<Object> all = takeAll(from);
             from.finishParts();
-            return of.apply(all);
+            Set<Object> set = of.apply(all);
+            if (set.size() < all.size()) {
+                from.mergedKeys(name);
+            }
+            return set;
         };
         add(new ImmutableCollectionSerializers(samples[0].getClass(), name, Contents.ELEMENTS, make), samples);
     }
@@ -146,6 +150,9 @@ public final class ImmutableCollectionSerializers extends Serializer {
         Map<Object, Object> map = new LinkedHashMap<>();
         for (int i = 0; i < all.size(); i += 2) {
             map.put(all.get(i), all.get(i + 1));
+        }
+        if (map.size() < all.size() / 2) {
+            from.mergedKeys("java.util.Map.of");
         }
         return map;
     }

@@ -536,6 +536,13 @@ public final class ObjectLoader implements ReadContext {
     }
 
     @Override
+    public void mergedKeys(int slot, String collection) {
+        if (slot < 0 || !eager.has(slot)) { // An eager object is examined once its keys are complete.
+            collapsed.add(collection);
+        }
+    }
+
+    @Override
     public boolean foundEager(int slot) {
         if (slot < 0 || eager.parts(slot).isEmpty()) {
             return false;

@@ -66,6 +66,9 @@ public interface ReadContext {
     /** Completes the objects that an eager object's constructor is about to use. Does nothing for other objects. */
     void finishPartsOf(int slot);
 
+    /** Notes that an immutable set or map has treated saved keys as equal while it was created. */
+    void mergedKeys(int slot, String collection);
+
     /**
      * Notes that a record's constructor has copied or transformed its components.
      *

@@ -381,4 +381,44 @@ class KeysOfObjectsTest {
                     .isEqualTo("java.util.TreeSet");
         }
     }
+
+    /** Compares its names with or without case, like two versions of one class. */
+    record Label(String name) {
+        static volatile boolean ignoresCase;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Label label
+                    && (ignoresCase ? name.equalsIgnoreCase(label.name) : name.equals(label.name));
+        }
+
+        @Override
+        public int hashCode() {
+            return name.length();
+        }
+    }
+
+    @Checkpointed(name = "labels")
+    static final class Labels {
+        private Set<Label> set = Set.of();
+        private Map<Label, Integer> map = Map.of();
+    }
+
+    @Test
+    void recordsThatAnImmutableCollectionMerges_areReported() {
+        try (World ignored = new World(disk)) {
+            Labels labels = new Labels();
+            labels.set = Set.of(new Label("a"), new Label("A"));
+            labels.map = Map.of(new Label("a"), 1, new Label("A"), 2);
+            Checkpoints.checkpoint(labels);
+        }
+        Label.ignoresCase = true;
+        try (World world = new World(disk)) {
+            assertThat(new Labels().set).hasSize(1);
+            assertThat(world.value(StoreCode.RECOVERY_ENTRIES_DROPPED, "collections"))
+                    .isEqualTo("java.util.Map.of, java.util.Set.of");
+        } finally {
+            Label.ignoresCase = false;
+        }
+    }
 }
