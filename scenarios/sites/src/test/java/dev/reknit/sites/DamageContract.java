@@ -82,7 +82,9 @@ public abstract class DamageContract extends Places {
                 ? !succeeds("verify", store)
                 : victim == site ? !siteRestores() : !restores("restore", repository);
         boolean ran = run(List.of(NAMES.get(random.nextInt(NAMES.size()))));
-        if (isHarmed && ran) {
+        // A backup reads only a sample of a remote predecessor, which the long form outgrows.
+        boolean isSampled = SLOW && victim == repository && ("" + repository).contains("://");
+        if (isHarmed && ran && !isSampled) {
             assertThat(notices.toString()).containsPattern("code=\\w*(DAMAGE|MISSING)");
         }
         if (victim == store) {
