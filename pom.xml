@@ -800,7 +800,7 @@
                             <doclint>none</doclint>
                             <!-- The plugin would also document the packages that only Reknit's modules may read. Their
                                  signatures name types within records of other packages, on which JDK 17's javadoc crashes. -->
-                            <excludePackageNames>*.internal:*.internal.*:*.runtime.client:*.durable.shared:*.encoding.types</excludePackageNames>
+                            <excludePackageNames>*.internal:*.internal.*:*.runtime.client:*.durable.check:*.durable.shared:*.encoding.types</excludePackageNames>
                             <use>false</use>
                             <quiet>true</quiet>
                             <detectOfflineLinks>false</detectOfflineLinks>
