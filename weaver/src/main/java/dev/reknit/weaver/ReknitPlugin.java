@@ -11,6 +11,7 @@ import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.track.HelperRewriter;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingRewriter;
+import dev.reknit.weaver.track.WorkflowRewriter;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -179,9 +180,10 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             throw failure(error);
         }
         boolean isHelper = weaver.isHelper(model, nest);
-        return nest == null && plan.isEmpty() && !isHelper
+        boolean servesWorkflows = weaver.servesWorkflows(classFile);
+        return nest == null && plan.isEmpty() && !isHelper && !servesWorkflows
                 ? builder
-                : builder.visit(new Rewrite(classFile, plan, nest, isHelper, index));
+                : builder.visit(new Rewrite(classFile, plan, nest, isHelper, servesWorkflows, index));
     }
 
     private static byte @Nullable [] read(ClassFileLocator classFiles, String name) {
@@ -214,7 +216,12 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     /** Puts the rewriter into Byte Buddy's chain of visitors. */
     @SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
     private record Rewrite(
-            byte[] classFile, ClassPlan plan, @Nullable TrackedNest nest, boolean isHelper, ClassIndex index)
+            byte[] classFile,
+            ClassPlan plan,
+            @Nullable TrackedNest nest,
+            boolean isHelper,
+            boolean servesWorkflows,
+            ClassIndex index)
             implements AsmVisitorWrapper {
         @Override
         public int mergeWriter(int flags) {
@@ -236,7 +243,8 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
                 MethodList<?> methods,
                 int writerFlags,
                 int readerFlags) {
-            ClassVisitor last = isHelper ? new HelperRewriter(next) : next;
+            ClassVisitor end = servesWorkflows ? WorkflowRewriter.before(next, plan.type(), index) : next;
+            ClassVisitor last = isHelper ? new HelperRewriter(end) : end;
             if (nest == null && plan.isEmpty()) {
                 return last;
             }

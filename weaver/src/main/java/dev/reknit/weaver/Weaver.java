@@ -26,6 +26,7 @@ import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingDecisions;
 import dev.reknit.weaver.track.TrackingRewriter;
+import dev.reknit.weaver.track.WorkflowRewriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -133,6 +134,11 @@ public final class Weaver {
                 && (!WorkflowMethods.of(type).isEmpty() || (ownership != null && ownership.isHelper(type.name())));
     }
 
+    /** Whether a class may need a final pass through {@link WorkflowRewriter}. */
+    boolean servesWorkflows(byte[] classFile) {
+        return ownership != null && ownership.servesWorkflows(classFile);
+    }
+
     /** Starts a survey, for builds that know all classes before weaving the first. Returns null if tracking is off. */
     public @Nullable Survey survey(ClassIndex index) {
         return ownership == null
@@ -167,6 +173,10 @@ public final class Weaver {
         byte[] woven = rewrite(classFile, type, possible, nest, index);
         if (isHelper(type, nest)) {
             woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
+        }
+        if (servesWorkflows(classFile)) {
+            byte[] last = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index);
+            woven = last == null ? woven : last;
         }
         return new Weaving(woven, false, report(possible, classFile, nest, index));
     }

@@ -107,6 +107,12 @@ public final class RunsCommand implements Callable<Integer> {
     private String keyPart = "";
 
     @Option(
+            names = "--without-patch",
+            paramLabel = "PATCH",
+            description = "Lists only the unfinished runs that have not taken this patch.")
+    private @Nullable String withoutPatch;
+
+    @Option(
             names = "--force",
             description = "Lets RETRY continue a run whose handler has called steps, which may have compensated it.")
     private boolean force;
@@ -162,6 +168,7 @@ public final class RunsCommand implements Callable<Integer> {
                 "--state, --since and --key-contains select many runs, so they cannot be combined with a KEY, pause or resume");
         require(!force || action == Action.RETRY, "--force applies only to retry");
         require(!force || key != null, "--force confirms the retry of one run, so it needs a NAME and KEY");
+        require(withoutPatch == null || action == Action.LIST, "--without-patch applies only to list");
         require(name == null || !name.isEmpty(), "NAME is empty; omit it to select all workflows");
         require(storeName == null || isProcess, "--store applies only to a process; append #NAME to a URL");
     }
@@ -278,12 +285,14 @@ public final class RunsCommand implements Callable<Integer> {
         boolean blocked = false;
         Query query = query();
         List<Summary> page = runs.search(query, PAGE);
-        if (page.isEmpty() && !json) {
-            out.println("No runs found.");
-        }
+        boolean found = false;
         while (!page.isEmpty()) {
             for (Summary each : page) {
                 Run run = each.run();
+                if (withoutPatch != null && (run.state().hasEnded() || hasPatch(runs, run))) {
+                    continue;
+                }
+                found = true;
                 blocked |= run.state() == RunState.BLOCKED;
                 if (json) {
                     out.println(Json.of(fields(each)));
@@ -297,14 +306,25 @@ public final class RunsCommand implements Callable<Integer> {
                             Texts.cut(detail(each), REASON_COLUMNS));
                 }
             }
-            if (!json) {
+            if (!json && found) {
                 table.print(out);
             }
             page = page.size() < PAGE
                     ? List.of()
                     : runs.search(query.following(page.get(PAGE - 1).run()), PAGE);
         }
+        if (!found && !json) {
+            out.println("No runs found.");
+        }
         return blocked;
+    }
+
+    private boolean hasPatch(RunReader runs, Run run) {
+        RunReader.History history = runs.find(run.name(), run.key());
+        return history != null
+                && history.records().stream()
+                        .anyMatch(each ->
+                                each.kind().equals("PATCH") && each.name().equals("patch " + withoutPatch));
     }
 
     /** Returns the fields of the run, followed by those of its situation. */

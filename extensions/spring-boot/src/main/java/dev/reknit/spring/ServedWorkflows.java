@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.Engines;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -93,6 +95,11 @@ final class ServedWorkflows implements SmartInitializingSingleton, SmartLifecycl
     @Override
     public void destroy() {
         stop();
+    }
+
+    /** Lets the virtual time of this thread's test move the runs; null if it has none. */
+    static Environment.@Nullable Binding followTest() {
+        return Engines.followTest();
     }
 
     /** Adds the blocked runs by workflow, and the stores whose runs are paused or unreadable. */

@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import dev.reknit.runtime.Environment;
 import java.util.List;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.annotation.AnnotatedGenericBeanDefinition;
@@ -14,9 +15,11 @@ import org.springframework.test.context.support.AbstractTestExecutionListener;
 
 /**
  * Gives each context of Spring's test framework the starter's beans and its own {@link TestStores}, and switches to its
- * settings and stores for its tests.
+ * settings and stores for its tests. Lets the virtual time of a test move its workflows.
  */
 final class TestContextSupport extends AbstractTestExecutionListener implements ContextCustomizerFactory {
+    private static final String TIME = TestContextSupport.class.getName() + ".time";
+
     @Override
     public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
         return new OwnStores();
@@ -41,6 +44,26 @@ final class TestContextSupport extends AbstractTestExecutionListener implements 
     @Override
     public void beforeTestMethod(TestContext test) {
         activate(test);
+        followTime(test);
+    }
+
+    /** The test has its virtual time only now if Reknit's extension follows that of Spring. */
+    @Override
+    public void beforeTestExecution(TestContext test) {
+        followTime(test);
+    }
+
+    @Override
+    public void afterTestMethod(TestContext test) {
+        if (test.removeAttribute(TIME) instanceof Environment.Binding following) {
+            following.close();
+        }
+    }
+
+    private static void followTime(TestContext test) {
+        if (ContextLifecycle.HAS_WORKFLOWS && test.hasApplicationContext() && !test.hasAttribute(TIME)) {
+            test.setAttribute(TIME, ServedWorkflows.followTest());
+        }
     }
 
     private static void activate(TestContext test) {

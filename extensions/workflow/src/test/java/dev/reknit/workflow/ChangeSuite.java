@@ -63,6 +63,12 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
         }
     }
 
+    record Collecting(Set<String> guests) {
+        Collecting {
+            guests = Set.of(guests.toArray(String[]::new));
+        }
+    }
+
     record Counters(ConcurrentMap<DayOfWeek, Integer> byDay) {}
 
     private Object ship() throws Exception {
@@ -408,7 +414,7 @@ public abstract class ChangeSuite extends VirtualTimeFixture {
     @Test
     public void tableWhoseOrderCannotBeRestored_keepsItsType_andIsReported() {
         List<Object> values = List.of(
-                new Copying(Set.of("a", "b")),
+                new Collecting(Set.of("a", "b")),
                 new Counters(new ConcurrentHashMap<>(Map.of(DayOfWeek.MONDAY, 1, DayOfWeek.FRIDAY, 2))));
         for (Object each : values) {
             script.code =

@@ -47,8 +47,8 @@ public final class MemberAccesses extends MethodVisitor {
         public final List<String> caught = new ArrayList<>();
 
         /**
-         * The source of the instruction's first operand, which is usually the receiver: an {@code Access}, or the
-         * number of a local variable.
+         * The source of the instruction's first operand, which is usually the receiver: an {@code Access}, the
+         * number of a local variable, or a string constant.
          */
         public @Nullable Object origin;
 
@@ -181,6 +181,9 @@ public final class MemberAccesses extends MethodVisitor {
     @Override
     public void visitLdcInsn(Object value) {
         move(0, value instanceof Long || value instanceof Double ? 2 : 1);
+        if (value instanceof String) {
+            origins.put(height - 1, value);
+        }
     }
 
     @Override

@@ -18,6 +18,7 @@ public final class ConstantPool {
     private static final int STRING = 8;
     private static final int FIELD = 9;
     private static final int METHOD = 10;
+    private static final int INTERFACE_METHOD = 11;
     private static final int NAME_AND_TYPE = 12;
 
     private final byte[] bytes;
@@ -95,6 +96,11 @@ public final class ConstantPool {
      */
     public List<MemberReference> methods() {
         return members(METHOD);
+    }
+
+    /** Like {@link #methods}, for the methods of interfaces. */
+    public List<MemberReference> interfaceMethods() {
+        return members(INTERFACE_METHOD);
     }
 
     private List<MemberReference> members(int tag) {

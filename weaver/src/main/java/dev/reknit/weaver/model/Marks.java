@@ -49,6 +49,12 @@ public final class Marks {
      */
     public static final String NEAR = PREFIX + "near";
 
+    /** The constant that lists the patches of a class's workflows. Absent if there are none. */
+    public static final String PATCHES = PREFIX + "patches";
+
+    /** The internal name of the class that the code around a workflow calls. */
+    public static final String WORKFLOW_HOOKS = "dev/reknit/runtime/journal/WorkflowHooks";
+
     /** Whether an internal name belongs to Reknit's API package or to its runtime. */
     public static boolean isOurs(String name) {
         int from = PACKAGE.length() - 1;

@@ -24,6 +24,7 @@ final class Saving {
     private final Decisions decisions;
     private final OwnedTypes types;
     private final Helpers helpers;
+    private final WorkflowClasses workflows;
     private final Subtypes subtypes = new Subtypes();
 
     /** The binary names of the classes that have former names. */
@@ -31,6 +32,7 @@ final class Saving {
 
     Saving(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions, LibraryClasses libraries) {
         this.helpers = new Helpers(index, scope, decisions);
+        this.workflows = new WorkflowClasses(index, scope);
         this.index = index;
         this.decisions = decisions;
         this.types = new OwnedTypes(index, OwnedTypes.SAVEABLE, libraries);
@@ -38,6 +40,10 @@ final class Saving {
 
     OwnedTypes types() {
         return types;
+    }
+
+    WorkflowClasses workflows() {
+        return workflows;
     }
 
     Subtypes subtypes() {
@@ -164,6 +170,7 @@ final class Saving {
         }
         if (!methods.isEmpty()) {
             types.libraries().addApplication(type.name());
+            workflows.add(type, methods);
             StateTypes values = StateTypes.ofCalls(methods, index);
             tracked.add(values);
             types.add(values);

@@ -65,6 +65,7 @@ public final class Survey {
     /** Makes an added class saveable, although no durable class of this build may refer to it. */
     public void addState(String name) {
         saving.helpers().addOwnModule();
+        saving.workflows().addState(name);
         index.find(name).ifPresent(type -> {
             StateTypes state = StateTypes.of(type, index);
             types.add(state);

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,8 @@ public final class PostgresRunStore implements RunStore {
     private static final String UNSUSPECTED = "claims < " + StoredRun.SUSPECT_CLAIMS;
     private static final String WORKFLOWS = "unnest(?, ?) as w (workflow, number)";
     private static final String OF_WORKFLOW = "name = w.workflow and version = w.number";
+    private static final String ADD_MARK = " reason = coalesce((select mark from unnest(?, ?) as m (workflow, mark)"
+            + " where workflow = name || '#' || version), '') || reason,";
     static final String ENDED = "state in ('DONE', 'FAILED', 'CANCELLED')";
 
     /**
@@ -68,6 +71,8 @@ public final class PostgresRunStore implements RunStore {
     private final PostgresRunIndex index;
     private final AtomicLong tickets = new AtomicLong();
     private final AtomicLong polls = new AtomicLong();
+    private final Map<String, String> marks = new ConcurrentHashMap<>();
+    private volatile LongSupplier ahead = () -> 0;
 
     /**
      * Maps the ticket (id) of each statement whose outcome is unknown to the value of {@link #polls} when it failed.
@@ -102,15 +107,23 @@ public final class PostgresRunStore implements RunStore {
     }
 
     @Override
+    public void putAhead(LongSupplier millis) {
+        ahead = millis;
+    }
+
+    @Override
     public long now() {
         return simulated
                 ? database.environment().clock().instant().toEpochMilli()
-                : localMillis(database) + clockOffsetMillis;
+                : localMillis(database) + clockOffsetMillis + ahead.getAsLong();
     }
 
     /** Returns the SQL expression for {@link #now}. */
     String nowInSql() {
-        return simulated ? now() + "::bigint" : database.now();
+        long skipped = ahead.getAsLong();
+        return simulated
+                ? now() + "::bigint"
+                : skipped == 0 ? database.now() : "(" + database.now() + " + " + skipped + ")";
     }
 
     @Override
@@ -123,7 +136,7 @@ public final class PostgresRunStore implements RunStore {
         checkKey(run.name(), run.key());
         boolean owned = run.state() == RunState.RUNNING;
         long ticket = tickets.incrementAndGet();
-        String sql = "with r as (insert into reknit_run select id, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, false, '', ?, ?"
+        String sql = "with r as (insert into reknit_run select id, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, false, ?, ?, ?"
                 + " from reknit_run_store where id = ?" + DURABLY + " on conflict do nothing returning id) "
                 + StepRows.INSERT;
         Object[] parameters = steps.parameters(
@@ -138,6 +151,7 @@ public final class PostgresRunStore implements RunStore {
                 run.due(),
                 run.keep(),
                 run.epoch(),
+                run.reason(),
                 owned ? owner() : "",
                 ticket,
                 store);
@@ -199,8 +213,13 @@ public final class PostgresRunStore implements RunStore {
     }
 
     @Override
-    public boolean record(StoredRun run, StoredRecord record, RunState state) {
-        Object[] parameters = steps.parameters(run, record, state.name(), run.id(), run.epoch());
+    public void markClaims(String workflow, String mark) {
+        marks.compute(workflow, (any, before) -> mark.isEmpty() ? null : mark);
+    }
+
+    @Override
+    public boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
+        Object[] parameters = steps.parameters(run, record, state.name(), reason, run.id(), run.epoch());
         List<Boolean> cancelled = AtomicUnit.current() != null
                 ? transactions.join(true, connection -> append(connection, false, parameters))
                 : call("record a step", (connection, again) -> append(connection, again, parameters));
@@ -211,7 +230,7 @@ public final class PostgresRunStore implements RunStore {
     }
 
     private static List<Boolean> append(Connection connection, boolean again, Object[] parameters) throws SQLException {
-        String sql = "with r as (update reknit_run set state = ?, claims = 0, reason = ''" + OWNED
+        String sql = "with r as (update reknit_run set state = ?, claims = 0, reason = ?" + OWNED
                 + " returning id, cancelled), s as (" + StepRows.INSERT + (again ? " on conflict do nothing" : "")
                 + ") select cancelled from r";
         return Sql.list(connection, sql, row -> row.getBoolean(1), parameters);
@@ -293,11 +312,17 @@ public final class PostgresRunStore implements RunStore {
     /** Claims the runs of a query, whose further parameters stand before and after those of {@link #claimable}. */
     private List<StoredRun> claimFrom(String candidates, List<Object> before, List<Object> after) {
         String owner = owner();
+        Map<String, String> marked = Map.copyOf(marks);
+        String[] workflows = marked.keySet().toArray(String[]::new);
+        List<Object> ofMarks = marked.isEmpty()
+                ? List.of()
+                : List.of(workflows, Stream.of(workflows).map(marked::get).toArray(String[]::new));
         // Uses a join, because PostgreSQL plans "= any" as a full scan while the table is small, and caches that plan.
         // All suspect runs have the same value in the column "lane", so "distinct on" chooses at most one of them.
         String sql = "with chosen (run) as materialized (select distinct on (lane) id from (" + candidates
                 + ") c order by lane, due)"
                 + " update reknit_run set owner = ?, ticket = ?, epoch = epoch + 1, claims = claims + 1,"
+                + (marked.isEmpty() ? "" : ADD_MARK)
                 + " state = case state when 'WAITING' then 'RUNNING' else state end from chosen where id = run"
                 + DURABLY + " returning "
                 + COLUMNS;
@@ -305,7 +330,8 @@ public final class PostgresRunStore implements RunStore {
             long ticket = tickets.incrementAndGet();
             long[] lost =
                     unanswered.keySet().stream().mapToLong(Long::longValue).toArray();
-            Object[] parameters = Stream.of(before, List.of(store, store, owner, lost), after, List.of(owner, ticket))
+            Object[] parameters = Stream.of(
+                            before, List.of(store, store, owner, lost), after, List.of(owner, ticket), ofMarks)
                     .flatMap(List::stream)
                     .toArray();
             try {

@@ -357,6 +357,14 @@ class PostgresWorkflowTest {
     }
 
     @Nested
+    class Resuming extends dev.reknit.workflow.ResumptionSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareInVirtualTime(empty);
+        }
+    }
+
+    @Nested
     class Failing extends dev.reknit.workflow.FailureSuite {
         @Override
         protected void configure(Environment empty) {

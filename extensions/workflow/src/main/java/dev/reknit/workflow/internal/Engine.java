@@ -5,6 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.LoggedFailure;
+import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.runtime.time.SystemTime;
@@ -41,14 +42,19 @@ final class Engine {
     final Map<String, Served> served = new ConcurrentHashMap<>();
     final Set<Operation> warned = ConcurrentHashMap.newKeySet();
 
-    /** Both are null unless a test controls the time. */
+    /** Null unless a test controls the time. */
     final @Nullable Simulation simulation;
 
-    final @Nullable SimulatedRuns simulated;
+    /** The virtual time that a test adds to the real time of this engine; null if there is none. */
+    volatile @Nullable Simulation followed;
+
+    /** Null unless a test controls the time, or adds to it. */
+    volatile @Nullable SimulatedRuns simulated;
 
     private final String name;
     private final Upkeep upkeep;
 
+    private final ThreadLocal<@Nullable Simulation> testOfThread = new ThreadLocal<>();
     private final Semaphore wakeups = new Semaphore(0);
     private final Semaphore upkeepWakeups = new Semaphore(0);
     private final Map<String, Workers> workers = new ConcurrentHashMap<>();
@@ -116,6 +122,7 @@ final class Engine {
         String workflow = version.operation.name();
         Workers pool = workers.computeIfAbsent(
                 workflow, any -> new Workers(task -> thread("worker", task), wakeups::release, simulation));
+        store.markClaims(version.operation.versionedName(), version.patchMark);
         served.put(version.operation.versionedName(), version);
         int limit = served.values().stream()
                 .filter(each -> each.operation.name().equals(workflow))
@@ -127,9 +134,32 @@ final class Engine {
         upkeep.expectMoreWorkflows();
     }
 
+    /**
+     * Adds the virtual time that passes from now on to the real time, until the result is closed. This engine outlives
+     * the test, and the next test expects the real date again.
+     */
+    synchronized Environment.Binding follow(Clock virtual, Simulation test) {
+        if (closed || simulated != null) {
+            return () -> {};
+        }
+        long began = virtual.nanoTime();
+        store.putAhead(() -> TimeUnit.NANOSECONDS.toMillis(virtual.nanoTime() - began));
+        SimulatedRuns runs = new SimulatedRuns(test, wakeups::release);
+        followed = test;
+        simulated = runs;
+        return () -> {
+            runs.close();
+            followed = null;
+            store.putAhead(() -> 0);
+            upkeep.resetTimes();
+            simulated = null;
+        };
+    }
+
     private void dispatchAndAnswer() {
-        if (simulated != null) {
-            simulated.answer(this::startAllDue);
+        SimulatedRuns runs = simulated;
+        if (runs != null) {
+            runs.answer(this::startAllDue);
         }
         dispatch();
     }
@@ -183,11 +213,31 @@ final class Engine {
         List<StoredRun> runs = limit == 0 ? List.of() : store.claim(versions.keySet(), limit, suspect.get() == null);
         for (StoredRun run : runs) {
             Served workflow = Objects.requireNonNull(versions.get(run.workflow()));
-            workersOf(workflow).execute(task(run, workflow));
+            Simulation test = followed;
+            Runnable task = task(run, workflow);
+            workersOf(workflow).execute(test == null ? task : inBackground(test, task));
         }
         if (runs.size() == limit) { // More runs may be due.
             versions.values().forEach(each -> wake(each.operation.name()));
         }
+    }
+
+    private Runnable inBackground(Simulation test, Runnable task) {
+        return test.inBackground(() -> {
+            testOfThread.set(test);
+            try {
+                task.run();
+            } finally {
+                testOfThread.remove();
+            }
+        });
+    }
+
+    /** Returns the followed time if it waits for this thread. It does not for an execution that is older than the test. */
+    @Nullable
+    Simulation followedByThread() {
+        Simulation test = followed;
+        return test != null && test == testOfThread.get() ? test : null;
     }
 
     private Workers workersOf(Served workflow) {
@@ -211,8 +261,9 @@ final class Engine {
     /** Notes that a run has written a record. */
     void progressed(StoredRun run) {
         clearSuspect(run);
-        if (simulation != null) {
-            simulation.noteProgress();
+        Simulation test = simulation != null ? simulation : followed;
+        if (test != null) {
+            test.noteProgress();
         }
     }
 
@@ -354,8 +405,9 @@ final class Engine {
 
     void close() {
         closed = true;
-        if (simulated != null) {
-            simulated.close();
+        SimulatedRuns runs = simulated;
+        if (runs != null) {
+            runs.close();
         }
         wakeups.release();
         upkeepWakeups.release();

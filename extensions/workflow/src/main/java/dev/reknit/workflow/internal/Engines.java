@@ -9,6 +9,8 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunSelection;
 import dev.reknit.workflow.WorkflowRun;
@@ -69,6 +71,23 @@ public final class Engines {
     private static Map<String, Engine> visible() {
         Map<String, Engine> own = current().engines;
         return own.isEmpty() ? Environment.system().part(Engines.class, Engines::new).engines : own;
+    }
+
+    /**
+     * Lets the virtual time of this thread's test also move the runs of the system environment, until the result is
+     * closed. Returns null if the thread has no virtual time.
+     */
+    public static Environment.@Nullable Binding followTest() {
+        Clock clock = Environment.current().clock();
+        Simulation test = clock.simulation().orElse(null);
+        if (test == null) {
+            return null;
+        }
+        List<Environment.Binding> following =
+                Environment.system().part(Engines.class, Engines::new).engines.values().stream()
+                        .map(each -> each.follow(clock, test))
+                        .toList();
+        return () -> following.forEach(Environment.Binding::close);
     }
 
     /** Registers the receiver of workflows: an object, or a class for static methods. */

@@ -40,6 +40,7 @@ final class Execution {
     final Waits waits;
     final Patches patches;
     final Bugs bugs;
+    final MockedSteps mocks;
 
     /** The step whose attempt is executing. */
     volatile RunStore.@Nullable SlowStep step;
@@ -53,6 +54,9 @@ final class Execution {
     private Replay history = new Replay(List.of());
     private @Nullable BodyClock clock;
     private int position;
+
+    /** False to let the records in recorded values copy their sets and maps as in earlier releases, in no fixed order. */
+    private boolean keepsOrder = true;
 
     private boolean entering;
     private boolean undoing;
@@ -89,8 +93,9 @@ final class Execution {
         workflow = served.operation;
         cancelled = run.cancelled();
         waits = new Waits(this, workflow);
-        patches = new Patches(this, run);
+        patches = new Patches(this, served.patchMark);
         bugs = new Bugs(this, workflow);
+        mocks = new MockedSteps(this, served.mockito);
     }
 
     /** Returns the execution of this thread; null outside of runs and within steps. */
@@ -115,14 +120,13 @@ final class Execution {
             history = new Replay(start != null ? List.of(start) : stored(() -> engine.store.history(run)));
             checkProgress();
             StoredRecord block = history.lastBlock();
-            if (block != null && block.position() == 0) {
-                patches.continueAfter(block);
-            } else if (block != null && isRetried() && !cancelled) {
+            Optional.ofNullable(history.last()).ifPresent(patches::continueAfter);
+            if (block != null && block.position() != 0 && isRetried() && !cancelled) {
                 history = history.followedBy(append(record(block.position(), Kind.RETRY, "", 0, null, EMPTY)));
             }
             return end(body());
         } catch (Halt stop) {
-            return release(stop);
+            return needsOtherOrder() ? null : release(stop);
         } catch (Throwable broken) {
             return release(block("it cannot be executed", broken));
         } finally {
@@ -149,6 +153,30 @@ final class Execution {
         } finally {
             CURRENT.remove();
         }
+    }
+
+    /** Returns whether the values that this thread decodes keep their recorded order in the copies of records. */
+    static boolean keepsOrder() {
+        Execution execution = current();
+        return execution != null && execution.keepsOrder;
+    }
+
+    /**
+     * Returns whether the replay has stopped at steps that an earlier release may have called in another order. The run
+     * is then not released, but executed {@link #inOtherOrder}.
+     */
+    boolean needsOtherOrder() {
+        Halt stop = halt;
+        return keepsOrder
+                && stop != null
+                && stop.reason.startsWith(Halt.MISFIT + Halt.MISMATCH)
+                && received.hasUnorderedTable();
+    }
+
+    Execution inOtherOrder() {
+        Execution other = new Execution(served, run, background);
+        other.keepsOrder = false;
+        return other;
     }
 
     private @Nullable Outcome release(Halt stop) {
@@ -300,8 +328,12 @@ final class Execution {
             newestFirst.sort(Comparator.comparingInt(Undo::position).reversed());
         }
         for (Undo each : newestFirst) {
-            position = -each.position();
-            Operation.of(each.method()).invoke(each.self(), each.arguments().toArray());
+            if (each.position() == MockedSteps.UNRECORDED) {
+                mocks.undo(each);
+            } else {
+                position = -each.position();
+                Operation.of(each.method()).invoke(each.self(), each.arguments().toArray());
+            }
         }
     }
 
@@ -313,8 +345,9 @@ final class Execution {
         StoredRecord last = record(0, Kind.END, bugs.origin(failure), 0, failure, payload);
         long keep = state == RunState.FAILED && undos.isEmpty() ? Math.max(run.keep(), served.keepFailed) : run.keep();
         announce(last.index(), false);
-        if (engine.simulated != null) {
-            engine.simulated.remember(run, state, now() + keep, reason, last);
+        SimulatedRuns simulated = engine.simulated;
+        if (simulated != null) {
+            simulated.remember(run, state, now() + keep, reason, last);
         }
         written(stored(() -> {
             engine.store.release(run, state, now() + keep, reason, last);
@@ -452,7 +485,7 @@ final class Execution {
 
     /** Returns whether this execution results from an operator's request to retry the run. */
     boolean isRetried() {
-        return run.reason().equals(Operations.RETRY);
+        return PatchMarks.removeFrom(run.reason()).equals(Operations.RETRY);
     }
 
     /** Returns whether the whole history has been replayed. */
@@ -610,7 +643,8 @@ final class Execution {
     StoredRecord write(StoredRecord record) {
         announce(record.index(), false);
         unwritten = AtomicUnit.current() == null ? record : null;
-        cancelled = stored(() -> engine.store.record(run, record, undoing ? RunState.UNDOING : RunState.RUNNING));
+        RunState state = undoing ? RunState.UNDOING : RunState.RUNNING;
+        cancelled = stored(() -> engine.store.record(run, record, state, patches.markWith(record)));
         unwritten = null;
         return record;
     }

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,6 +56,9 @@ public final class FolderRunStore implements RunStore {
 
     /** The queues of unowned runs by workflow, and one further queue for the runs that have ended. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
+
+    private final Map<String, String> marks = new ConcurrentHashMap<>();
+    private volatile LongSupplier ahead = () -> 0;
 
     private volatile boolean paused;
 
@@ -236,8 +240,13 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
+    public void putAhead(LongSupplier millis) {
+        ahead = millis;
+    }
+
+    @Override
     public long now() {
-        return environment.clock().instant().toEpochMilli();
+        return environment.clock().instant().toEpochMilli() + ahead.getAsLong();
     }
 
     @Override
@@ -280,14 +289,19 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
-    public boolean record(StoredRun run, StoredRecord record, RunState state) {
+    public void markClaims(String workflow, String mark) {
+        marks.compute(workflow, (any, before) -> mark.isEmpty() ? null : mark);
+    }
+
+    @Override
+    public boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
         return change(shard(run.key()), shard -> {
             StoredRun current = owned(shard, run);
             shard.append(run.id(), RunShard.Entry.of(record));
             if (current.state() != state
                     || current.claims() != 0
-                    || !current.reason().isEmpty()) {
-                put(shard, changed(current, state, current.due(), current.epoch(), 0, ""), true);
+                    || !current.reason().equals(reason)) {
+                put(shard, changed(current, state, current.due(), current.epoch(), 0, reason), true);
             }
             return current.cancelled();
         });
@@ -367,8 +381,8 @@ public final class FolderRunStore implements RunStore {
             return Optional.empty();
         }
         RunState state = run.state() == RunState.WAITING ? RunState.RUNNING : run.state();
-        return Optional.of(
-                put(shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, run.reason()), true));
+        String reason = marks.getOrDefault(run.workflow(), "") + run.reason();
+        return Optional.of(put(shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, reason), true));
     }
 
     @Override

@@ -3,7 +3,10 @@ package dev.reknit.workflow.internal;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class also tracks whether the run is certainly between two steps. If it is not, older code may have begun the
  * step that follows the call, without a record. The run must then repeat that step with the same key, and so cannot
- * take the patch.
+ * take the patch, unless the {@link PatchMarks} show that each owner since the latest record had it too.
  */
 final class Patches {
     private static final String PREFIX = "patch ";
@@ -35,23 +38,48 @@ final class Patches {
 
     private final Execution execution;
     private final Map<String, Boolean> answers = new HashMap<>();
+    private final String ownMark;
+    private final String reason;
+
+    /** The patches of all owners that may have begun a step since the latest record. */
+    private final Set<String> common = new HashSet<>();
+
     private volatile boolean betweenSteps;
 
-    Patches(Execution execution, StoredRun run) {
+    Patches(Execution execution, String ownMark) {
         this.execution = execution;
-        betweenSteps = run.epoch() <= 1 || (isFirstClaim(run) && run.reason().startsWith(BETWEEN_STEPS));
+        this.ownMark = ownMark;
+        reason = PatchMarks.removeFrom(execution.run.reason());
+        takeOver(execution.run.epoch() <= Math.max(1, execution.run.claims()) || reason.startsWith(BETWEEN_STEPS));
     }
 
-    /** Returns false if an owner has died since the run was released. */
-    private static boolean isFirstClaim(StoredRun run) {
-        return run.claims() <= 1;
+    /** @param wasBetweenSteps whether no step was in progress before the claims that the run counts */
+    private void takeOver(boolean wasBetweenSteps) {
+        StoredRun run = execution.run;
+        betweenSteps |= wasBetweenSteps && run.claims() <= 1;
+        List<Set<String>> marks = run.reason().equals(reason) ? List.of() : PatchMarks.in(run.reason());
+        if (!marks.isEmpty() && marks.size() >= run.claims() + (wasBetweenSteps ? 0 : 1)) {
+            common.addAll(marks.get(0));
+            marks.forEach(common::retainAll);
+        }
     }
 
-    /** Takes over from the record with which the run was blocked, unless it has been executed since. */
-    void continueAfter(StoredRecord block) {
-        betweenSteps |= block.attempt() == BLOCKED_BETWEEN_STEPS
-                && isFirstClaim(execution.run)
-                && !execution.run.reason().startsWith(IN_STEP);
+    /**
+     * Takes over from the latest record, if the run was released with it and has not been executed since: a block
+     * between two steps, or a sleep for which release 965233e2 has stored no reason.
+     */
+    void continueAfter(StoredRecord last) {
+        if (last.kind() == Kind.BLOCK && last.position() == 0) {
+            takeOver(last.attempt() == BLOCKED_BETWEEN_STEPS && !reason.startsWith(IN_STEP));
+        } else if (last.kind() == Kind.SLEEP) {
+            long due = Waits.dueIn(last);
+            takeOver(reason.isEmpty() && execution.run.due() == due && last.time() < due);
+        }
+    }
+
+    /** Returns the mark to store with a record. */
+    String markWith(StoredRecord record) {
+        return betweenSteps || isProgress(record) ? ownMark : PatchMarks.of(common);
     }
 
     /** Returns the attempt number for a record that blocks the run. */
@@ -67,7 +95,9 @@ final class Patches {
             return known;
         }
         String name = PREFIX + patch;
-        boolean taken = execution.isLive() ? enabled && betweenSteps : execution.isNext(Kind.PATCH, name);
+        boolean taken = execution.isLive()
+                ? enabled && (betweenSteps || common.contains(patch))
+                : execution.isNext(Kind.PATCH, name);
         answers.put(patch, taken);
         if (enabled && !taken && execution.isLive()) {
             execution.checkLive();
@@ -104,7 +134,9 @@ final class Patches {
      * @param unwritten the record that is written with the release
      */
     String reason(@Nullable StoredRecord unwritten) {
-        return betweenSteps || (unwritten != null && isProgress(unwritten)) ? BETWEEN_STEPS : IN_STEP;
+        return betweenSteps || (unwritten != null && isProgress(unwritten))
+                ? BETWEEN_STEPS
+                : IN_STEP + PatchMarks.of(common);
     }
 
     /** Returns whether a record shows that no step is in progress. */
@@ -118,10 +150,9 @@ final class Patches {
      */
     @Nullable
     Halt handOver() {
-        String before = execution.run.reason();
-        int at = before.indexOf(HANDED_OVER);
+        int at = reason.indexOf(HANDED_OVER);
         long now = execution.now();
-        long since = at < 0 ? now : Long.parseLong(before.substring(at + HANDED_OVER.length()));
+        long since = at < 0 ? now : Long.parseLong(reason.substring(at + HANDED_OVER.length()));
         if (now - since > MAX_HANDOVER_MILLIS) {
             return null;
         }

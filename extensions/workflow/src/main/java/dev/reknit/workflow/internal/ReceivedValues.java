@@ -5,8 +5,9 @@ import java.util.Deque;
 
 /**
  * The recorded values that a body has received during a replay. Some contain a set or map whose order differs between
- * processes: a copy that a record's constructor has made, or a table that an earlier release has recorded. Only then may
- * unchanged code call its steps in another order. The values are examined when that question arises.
+ * processes, or has differed in an earlier release: a copy that a record's constructor has made, or a table that was
+ * recorded without its order. Only then may unchanged code call its steps in another order. The values are examined when
+ * that question arises.
  */
 final class ReceivedValues {
     private final Deque<Value> unexamined = new ArrayDeque<>();
@@ -24,7 +25,7 @@ final class ReceivedValues {
     boolean hasUnorderedTable() {
         while (!hasUnordered && !unexamined.isEmpty()) {
             Value next = unexamined.remove();
-            hasUnordered = next.encoding.hasUnorderedTable(next.record.payload(), next.from);
+            hasUnordered = next.encoding.hasUnorderedTable(next.record.payload(), next.from, false);
         }
         return hasUnordered;
     }

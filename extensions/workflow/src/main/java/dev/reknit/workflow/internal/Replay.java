@@ -167,6 +167,12 @@ final class Replay {
                 .toList();
     }
 
+    /** Returns the latest record of earlier executions; null if the history is lost. */
+    @Nullable
+    StoredRecord last() {
+        return all.isEmpty() ? null : all.get(all.size() - 1);
+    }
+
     StoredRecord start() {
         return stored.get(0);
     }

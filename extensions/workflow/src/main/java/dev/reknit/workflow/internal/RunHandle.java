@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.RunProgress;
 import dev.reknit.workflow.RunState;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Waits for a run, and reads its outcome. Thread-safe. */
 final class RunHandle implements WorkflowRun {
+    private static final String ADVANCE =
+            ". In a Spring context, a wait for a message times out early only by VirtualTime.advance";
+
     final RunStore store;
     private final Engine engine;
 
@@ -99,7 +103,8 @@ final class RunHandle implements WorkflowRun {
     }
 
     private SimulatedRuns.Ended expired() {
-        SimulatedRuns.Ended ended = engine.simulated == null ? null : engine.simulated.expired(run, store.now());
+        SimulatedRuns simulated = engine.simulated;
+        SimulatedRuns.Ended ended = simulated == null ? null : simulated.expired(run, store.now());
         if (ended == null) {
             throw missing();
         }
@@ -175,7 +180,8 @@ final class RunHandle implements WorkflowRun {
                 }
                 long left = nanos - (System.nanoTime() - began);
                 if (current == null || left <= 0 || isStopped()) {
-                    throw unfinished(run, RunState.RUNNING, "", null);
+                    WorkflowException late = unfinished(run, RunState.RUNNING, "", null);
+                    throw timeOfTest() == null ? late : new WorkflowException(late.getMessage() + ADVANCE, null);
                 }
                 Served version = executes ? engine.served.get(current.workflow()) : null;
                 long wait = current.due() - store.now();
@@ -186,6 +192,8 @@ final class RunHandle implements WorkflowRun {
                     boolean unused = simulation.await(
                             wait > 0 ? TimeUnit.MILLISECONDS.toNanos(wait) : Long.MAX_VALUE,
                             () -> isStopped() || !current().equals(current));
+                } else if (wait > 0 && skipsSleep(current, wait, left)) {
+                    nanos -= TimeUnit.MILLISECONDS.toNanos(wait);
                 } else if (executes && wait > 0) {
                     engine.sleep(wait);
                 } else {
@@ -215,6 +223,27 @@ final class RunHandle implements WorkflowRun {
             Thread.currentThread().interrupt();
             throw unfinished(run, RunState.RUNNING, "", interrupt);
         }
+    }
+
+    /** Returns the virtual time of this thread, if the engine adds it to the real time. */
+    private @Nullable Simulation timeOfTest() {
+        Simulation followed = engine.followed;
+        return followed != null && Environment.current().clock().simulation().orElse(null) == followed
+                ? followed
+                : null;
+    }
+
+    /**
+     * Moves the time of a test to the end of a sleep or retry delay, and returns whether it has. A wait for a message
+     * stays, because another thread of the container may be about to send that message.
+     */
+    private boolean skipsSleep(StoredRun current, long millis, long maxNanos) throws InterruptedException {
+        Simulation test = timeOfTest();
+        long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+        return test != null
+                && nanos < maxNanos
+                && !current.reason().startsWith(StoredRun.RECEIVING)
+                && !test.await(nanos, () -> isStopped() || !current().equals(current));
     }
 
     private boolean isStopped() {

@@ -5,6 +5,7 @@ import dev.reknit.workflow.RunState;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public interface RunStore extends AutoCloseable {
     /** Returns the store's time in epoch milliseconds, without a round trip. */
     long now();
+
+    /** Puts the time of this instance ahead by the given milliseconds, for a test. */
+    void putAhead(LongSupplier millis);
 
     /** Inserts a run, which this process owns if it is RUNNING. If name and key exist, returns that run instead. */
     StoredRun begin(StoredRun run, StoredRecord start);
@@ -47,7 +51,19 @@ public interface RunStore extends AutoCloseable {
      *
      * @return whether cancellation was requested
      */
-    boolean record(StoredRun run, StoredRecord record, RunState state);
+    default boolean record(StoredRun run, StoredRecord record, RunState state) {
+        return record(run, record, state, "");
+    }
+
+    /** Like the other {@code record} method, and sets the reason. */
+    boolean record(StoredRun run, StoredRecord record, RunState state, String reason);
+
+    /**
+     * Lets each further claim put a string before the reason of its run.
+     *
+     * @param workflow a value of {@link StoredRun#workflow}
+     */
+    void markClaims(String workflow, String mark);
 
     /**
      * Gives up ownership to wait, block or end, resets the claims, and appends a last record if there is one. A run

@@ -31,7 +31,7 @@ final class RunViews {
                 run.created(),
                 run.due(),
                 run.cancelled(),
-                run.reason());
+                PatchMarks.removeFrom(run.reason()));
     }
 
     static Entry of(StoredRecord record) {

@@ -122,7 +122,11 @@ public final class SavedHistories {
                 .orElseThrow(() ->
                         new AssertionError("The run in " + place + " would not resume, because version " + run.version()
                                 + " of " + run.name() + " is not served. Keep its method, and call Workflows.serve"));
-        Halt stop = new Execution(served, run, false).verify(history);
+        Execution execution = new Execution(served, run, false);
+        Halt stop = execution.verify(history);
+        if (execution.needsOtherOrder()) {
+            stop = execution.inOtherOrder().verify(history);
+        }
         if (stop.state == RunState.BLOCKED) {
             throw new AssertionError("The run in " + place + " would be blocked: " + stop.reason, stop.getCause());
         }

@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.runtime.journal.WorkflowHooks;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
 import java.nio.ByteBuffer;
@@ -30,6 +31,8 @@ final class Served {
     final Object receiver;
     final LogContext logContext;
     final long keepFailed;
+    final String patchMark;
+    final @Nullable MockitoAccess mockito;
     final Set<Execution> executions = ConcurrentHashMap.newKeySet();
     volatile boolean resumed;
     volatile boolean closed;
@@ -47,6 +50,11 @@ final class Served {
         logContext = new LogContext(operation.values.loader);
         keep = Operation.retentionMillis(operation.workflow().keep(), "keep");
         keepFailed = Operation.retentionMillis(operation.workflow().keepFailed(), "keepFailed");
+        patchMark = PatchMarks.of(operation.method);
+        mockito = MockitoAccess.of(operation.values.loader);
+        if (mockito != null) {
+            WorkflowHooks.replaceReceivers(MockedSteps::receiverOfStep);
+        }
     }
 
     /** Returns whether this process executes the runs of this workflow in the background. */
@@ -82,7 +90,7 @@ final class Served {
                 claims,
                 claims,
                 false,
-                "");
+                execute ? patchMark : "");
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, false));
         UUID withoutStart = null;
         UUID awaited = null;
@@ -201,7 +209,12 @@ final class Served {
     }
 
     Execution.@Nullable Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
-        Execution execution = new Execution(this, run, background);
+        Execution first = new Execution(this, run, background);
+        Execution.Outcome outcome = execute(first, start);
+        return first.needsOtherOrder() ? execute(first.inOtherOrder(), null) : outcome;
+    }
+
+    private Execution.@Nullable Outcome execute(Execution execution, @Nullable StoredRecord start) {
         executions.add(execution);
         try {
             return engine.simulation == null
@@ -209,7 +222,7 @@ final class Served {
                     : engine.simulation.inForeground(() -> execution.execute(start));
         } finally {
             executions.remove(execution);
-            engine.signal(run);
+            engine.signal(execution.run);
         }
     }
 }

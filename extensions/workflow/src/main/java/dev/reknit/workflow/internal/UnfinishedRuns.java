@@ -67,8 +67,12 @@ final class UnfinishedRuns {
             add(stuck, "version " + run.version() + " is not served; keep its method, and call Workflows.serve", run);
             return;
         }
-        Execution execution = new Execution(served, claimed(run), false);
+        Execution execution = new Execution(served, claimed(run, served), false);
         Halt stop = execution.verify(history);
+        if (execution.needsOtherOrder()) {
+            execution = execution.inOtherOrder();
+            stop = execution.verify(history);
+        }
         execution.patches.forEachDeclined(patch -> add(oldBranches, patch, run));
         boolean isKnown = run.state() == RunState.BLOCKED
                 && (run.reason().equals(stop.reason) || isBlockedBy(execution.bugs.blockingStep(), history));
@@ -85,7 +89,7 @@ final class UnfinishedRuns {
     }
 
     /** Returns the run as the next process would get it. The counts decide whether it may take a patch. */
-    private static StoredRun claimed(StoredRun run) {
+    private static StoredRun claimed(StoredRun run, Served by) {
         return new StoredRun(
                 run.name(),
                 run.key(),
@@ -98,7 +102,7 @@ final class UnfinishedRuns {
                 run.epoch() + 1,
                 run.claims() + 1,
                 run.cancelled(),
-                run.reason());
+                by.patchMark + run.reason());
     }
 
     private static void add(Map<String, List<String>> groups, String group, StoredRun run) {

@@ -55,6 +55,12 @@ final class Upkeep {
         }
     }
 
+    /** Forgets when the tasks are due, because the store's time has been put back. */
+    synchronized void resetTimes() {
+        nextPurge = 0;
+        nextIdleCount = 0;
+    }
+
     void run() {
         if (runBatch()) {
             runAgain.run();

@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.CallEncoding;
 import dev.reknit.runtime.encoding.CallShape;
 import dev.reknit.runtime.encoding.ClassTable;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.journal.WorkflowHooks;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
@@ -72,7 +73,7 @@ final class Values {
         }
         TableOrder order = new TableOrder(declaresUnlinked);
         byte[] bytes = write(value, each -> order.apply(substitute.apply(each)));
-        if (order.isDoubtful() && !reportedOrder && hasUnorderedTable(bytes, 0)) {
+        if (order.isDoubtful() && !reportedOrder && hasUnorderedTable(bytes, 0, true)) {
             reportedOrder = true;
             String names = declared.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
             Environment.current().publish(WorkflowCode.WORKFLOW_ORDER_NOT_RECORDED.with(names));
@@ -80,11 +81,15 @@ final class Values {
         return bytes;
     }
 
-    /** Returns whether a copy of a value has a table whose order differs between processes. */
-    boolean hasUnorderedTable(byte[] bytes, int from) {
+    /**
+     * Returns whether a copy of a value has a table whose order differs between processes.
+     *
+     * @param keepsOrder whether woven records keep the order of the tables that they copy
+     */
+    boolean hasUnorderedTable(byte[] bytes, int from, boolean keepsOrder) {
         AtomicBoolean found = new AtomicBoolean();
         try {
-            write(Objects.requireNonNull(decode(bytes, from)), each -> {
+            write(Objects.requireNonNull(decode(bytes, from, keepsOrder)), each -> {
                 found.compareAndSet(false, TableOrder.isUnordered(each));
                 return each;
             });
@@ -114,13 +119,22 @@ final class Values {
 
     @Nullable
     Object decode(byte[] bytes, int from) {
+        return decode(bytes, from, Execution.keepsOrder());
+    }
+
+    private @Nullable Object decode(byte[] bytes, int from, boolean keepsOrder) {
         if (from == bytes.length) {
             return null;
         }
         int values = from + Integer.BYTES + ByteBuffer.wrap(bytes).getInt(from);
         CallDecoding decoding = new CallDecoding(types);
         decoding.classes(Arrays.copyOfRange(bytes, from + Integer.BYTES, values));
-        return decoding.arguments(bytes, values, bytes.length, VALUE, VALUE, Map.of())[0];
+        boolean before = WorkflowHooks.keepOrder(keepsOrder);
+        try {
+            return decoding.arguments(bytes, values, bytes.length, VALUE, VALUE, Map.of())[0];
+        } finally {
+            WorkflowHooks.keepOrder(before);
+        }
     }
 
     Object[] decodeArray(byte[] bytes, int from) {

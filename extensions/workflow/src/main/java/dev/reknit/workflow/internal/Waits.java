@@ -216,15 +216,25 @@ final class Waits {
             Workers.Wait wait = Workers.beginWait();
             try (wait) {
                 Simulation simulation = execution.engine.simulation;
-                if (simulation == null) {
-                    sleepUntil(due, endsEarly);
-                } else {
+                Simulation followed = execution.engine.followedByThread();
+                if (simulation != null) {
                     awaitSimulated(simulation, due, endsEarly);
+                } else if (followed == null || !awaitInTest(followed, due, endsEarly)) {
+                    sleepUntil(due, endsEarly);
                 }
             }
             execution.checkOutcome(null);
             execution.refresh();
         }
+    }
+
+    /** Waits for real and virtual time together. Returns false if the test has ended first. */
+    private boolean awaitInTest(Simulation test, long due, BooleanSupplier endsEarly) {
+        awaitSimulated(
+                test,
+                due,
+                () -> execution.engine.followed != test || execution.now() >= due || endsEarly.getAsBoolean());
+        return execution.engine.followed == test;
     }
 
     private void awaitSimulated(Simulation simulation, long due, BooleanSupplier endsEarly) {

@@ -5,6 +5,7 @@ import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.Surroundings;
 import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.Marks;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -53,7 +54,7 @@ final class SaltedOrder {
     private static boolean isSalted(String owner, String name, String descriptor) {
         int arguments = Type.getArgumentTypes(descriptor).length;
         boolean isSet = owner.equals("java/util/Set");
-        return (isSet || owner.equals("java/util/Map"))
+        return (isSet || owner.equals("java/util/Map") || owner.equals(Marks.WORKFLOW_HOOKS))
                 && (name.equals("copyOf")
                         || name.equals("ofEntries")
                         || (name.equals("of") && (descriptor.startsWith("([") || arguments > (isSet ? 1 : 2))));

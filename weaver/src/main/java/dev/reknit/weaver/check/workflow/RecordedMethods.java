@@ -14,6 +14,7 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.WorkflowMethods;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,6 +69,22 @@ public final class RecordedMethods {
     public static boolean isStep(Subject subject) {
         MethodModel method = subject.method();
         return method != null && new RecordedMethods(subject.type(), subject.index()).step(method) != null;
+    }
+
+    /** Returns whether a call reaches a step that is neither private nor static. */
+    public static boolean isOverridableStep(String owner, String name, String descriptor, ClassIndex index) {
+        ClassModel called = RawClassFile.isPlatform(owner) || owner.startsWith("[")
+                ? null
+                : index.find(owner).orElse(null);
+        return called != null
+                && new Hierarchy(called, index)
+                        .names()
+                        .flatMap(each -> index.find(each).stream())
+                        .flatMap(each -> each.method(name, descriptor).stream()
+                                .map(method ->
+                                        isVirtual(method) && new RecordedMethods(each, index).step(method) != null))
+                        .findFirst()
+                        .orElse(false);
     }
 
     /** Returns whether a step has an undo method. */

@@ -1,0 +1,139 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.Atomic;
+import dev.reknit.Journaled;
+import dev.reknit.Step;
+import dev.reknit.runtime.Declared;
+import dev.reknit.workflow.internal.Execution.Outcome;
+import dev.reknit.workflow.internal.Execution.Undo;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps that one execution calls on mocks. A stub replaces the woven code that records its step, so the caller's
+ * woven code asks for a stand-in, which calls the stub once for each run and repeats its outcome in a replay. The
+ * outcomes stay in memory, like the mock, so they need not be saveable and the history does not change.
+ */
+final class MockedSteps {
+    /** The position of the {@link Undo} of a stubbed step, which has no record. */
+    static final int UNRECORDED = 0;
+
+    private static final Map<Object, Map<Call, Outcome>> OUTCOMES = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private final Execution execution;
+    private final @Nullable MockitoAccess mockito;
+    private final Map<Method, Integer> calls = new HashMap<>();
+
+    /** A call of a method, which the calls of that method in the run number. */
+    private record Call(UUID run, Method method, int number) {}
+
+    MockedSteps(Execution execution, @Nullable MockitoAccess mockito) {
+        this.execution = execution;
+        this.mockito = mockito;
+    }
+
+    /** Returns a stand-in if the receiver is a mock and this thread is in a body; otherwise the receiver. */
+    static Object receiverOfStep(Object receiver) {
+        Execution execution = Execution.current();
+        MockitoAccess mockito = execution == null ? null : execution.mocks.mockito;
+        if (execution == null || mockito == null || !mockito.isMock(receiver)) {
+            return receiver;
+        }
+        try {
+            return mockito.standIn(receiver, (method, arguments) -> {
+                Execution caller = Execution.current(); // A method reference may be invoked elsewhere.
+                return caller == null
+                        ? MockitoAccess.call(receiver, method, arguments)
+                        : caller.mocks.step(receiver, method, arguments);
+            });
+        } catch (ReflectiveOperationException unusable) {
+            throw execution.block(
+                    receiver.getClass().getName() + " is a mock whose steps cannot be recorded; mock its collaborators",
+                    unusable);
+        }
+    }
+
+    private @Nullable Object step(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
+        execution.checkHalt();
+        int before = execution.position();
+        Call call = next(method);
+        Outcome outcome = known(mock, call);
+        if (outcome == null) {
+            outcome = attempt(mock, method, arguments);
+            if (execution.position() != before) { // A spy has called the real step, which is recorded.
+                return outcome.get();
+            }
+            outcomes(mock).put(call, outcome);
+        }
+        Declared declared = Declared.of(method);
+        Step step = declared.annotation(Step.class);
+        boolean isRolledBack = outcome.failure() != null
+                && (declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null);
+        if (step != null && !step.undo().isEmpty() && !isRolledBack) {
+            Method undo = Overrides.findUndo(method, step.undo());
+            List<@Nullable Object> values = new ArrayList<>(Arrays.asList(arguments));
+            if (undo.getParameterCount() > arguments.length) {
+                values.add(Optional.ofNullable(outcome.value()));
+            }
+            execution.undos.push(new Undo(UNRECORDED, undo, mock, values));
+        }
+        return outcome.get();
+    }
+
+    /** Compensates a stubbed step. A mock without state cannot run a private method. */
+    void undo(Undo undo) throws Throwable {
+        Object mock = Objects.requireNonNull(undo.self());
+        Call call = next(undo.method());
+        if (known(mock, call) != null
+                || (Modifier.isPrivate(undo.method().getModifiers())
+                        && !Objects.requireNonNull(mockito).isSpy(mock))) {
+            return;
+        }
+        execution.checkLive();
+        execution.enterStep();
+        try {
+            MockitoAccess.call(mock, undo.method(), undo.arguments().toArray());
+        } catch (Exception failure) {
+            throw execution.block("the undo method " + undo.method().getName() + " has failed", failure);
+        } finally {
+            execution.leaveStep();
+        }
+        outcomes(mock).put(call, new Outcome(null, null));
+    }
+
+    private Call next(Method method) {
+        return new Call(execution.run.id(), method, calls.merge(method, 1, Integer::sum));
+    }
+
+    /** An operator's retry repeats a stub that has failed after the latest record. */
+    private @Nullable Outcome known(Object mock, Call call) {
+        Outcome outcome = outcomes(mock).get(call);
+        return outcome != null && outcome.failure() != null && execution.isRetried() && execution.isLive()
+                ? null
+                : outcome;
+    }
+
+    private static Outcome attempt(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
+        try {
+            return new Outcome(MockitoAccess.call(mock, method, arguments), null);
+        } catch (Exception failure) {
+            return new Outcome(null, failure);
+        }
+    }
+
+    private static Map<Call, Outcome> outcomes(Object mock) {
+        return OUTCOMES.computeIfAbsent(mock, any -> new ConcurrentHashMap<>());
+    }
+}

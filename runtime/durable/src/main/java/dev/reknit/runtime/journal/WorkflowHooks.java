@@ -1,0 +1,56 @@
+package dev.reknit.runtime.journal;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls that the weaver inserts into the classes around a workflow.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
+public final class WorkflowHooks {
+    private static final ThreadLocal<Boolean> KEEPS_ORDER = ThreadLocal.withInitial(() -> false);
+
+    private static volatile @Nullable UnaryOperator<Object> standIns;
+
+    private WorkflowHooks() {}
+
+    /** Returns the object on which to call a step: the receiver itself, unless it is a mock that a body calls. */
+    public static @Nullable Object receiverOfStep(@Nullable Object receiver) {
+        UnaryOperator<Object> replacement = standIns;
+        return replacement == null || receiver == null ? receiver : replacement.apply(receiver);
+    }
+
+    /** Sets the function behind {@link #receiverOfStep}. */
+    public static void replaceReceivers(UnaryOperator<Object> replacement) {
+        standIns = replacement;
+    }
+
+    /** Replaces {@link Set#copyOf} in the constructor of a record. */
+    public static <E> Set<E> copyOf(Collection<? extends E> source) {
+        Set<E> copy = Set.copyOf(source);
+        return copy.size() > 1 && KEEPS_ORDER.get() ? Collections.unmodifiableSet(new LinkedHashSet<>(source)) : copy;
+    }
+
+    /** Replaces {@link Map#copyOf} in the constructor of a record. */
+    public static <K, V> Map<K, V> copyOf(Map<? extends K, ? extends V> source) {
+        Map<K, V> copy = Map.copyOf(source);
+        return copy.size() > 1 && KEEPS_ORDER.get() ? Collections.unmodifiableMap(new LinkedHashMap<>(source)) : copy;
+    }
+
+    /**
+     * Sets whether these copies keep the order of their source on this thread, which decodes a recorded value. Returns
+     * the previous setting.
+     */
+    public static boolean keepOrder(boolean keeps) {
+        boolean before = KEEPS_ORDER.get();
+        KEEPS_ORDER.set(keeps);
+        return before;
+    }
+}

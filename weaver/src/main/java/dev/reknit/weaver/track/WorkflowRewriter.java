@@ -1,0 +1,197 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.check.workflow.ConstantPatches;
+import dev.reknit.weaver.check.workflow.RecordedMethods;
+import dev.reknit.weaver.model.ClassFileException;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Marks;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import net.bytebuddy.jar.asm.ClassReader;
+import net.bytebuddy.jar.asm.ClassVisitor;
+import net.bytebuddy.jar.asm.ClassWriter;
+import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last pass over one of the {@link WorkflowClasses}. It passes the receiver of each call of a step through the
+ * runtime, which replaces a mock; lets the constructor of a record keep the order of the sets and maps that it copies;
+ * and adds the {@link ConstantPatches} of workflows as a constant.
+ */
+public final class WorkflowRewriter extends ClassVisitor {
+    static final String RECORD = "java/lang/Record";
+
+    private final ClassModel type;
+    private final ClassIndex index;
+
+    /** The number of local variables of each method, by name and descriptor. */
+    private final Map<String, Integer> locals = new HashMap<>();
+
+    private final Map<String, Boolean> steps = new HashMap<>();
+    private boolean changed;
+
+    private WorkflowRewriter(ClassVisitor next, ClassModel type, ClassIndex index) {
+        super(OpenedClassReader.ASM_API, next);
+        this.type = type;
+        this.index = index;
+    }
+
+    /**
+     * Returns the rewritten class file; null if it needs no change.
+     *
+     * @param type the class before it was woven
+     * @throws ClassFileException if it cannot be read, or becomes too large
+     */
+    public static byte @Nullable [] rewrite(byte[] classFile, ClassModel type, ClassIndex index) {
+        try {
+            ClassReader reader = OpenedClassReader.of(classFile);
+            ClassWriter writer = new ClassWriter(reader, 0);
+            WorkflowRewriter rewriter = new WorkflowRewriter(writer, type, index);
+            reader.accept(rewriter.new Locals(), ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            reader.accept(rewriter, 0);
+            return rewriter.changed ? writer.toByteArray() : null;
+        } catch (RuntimeException | Error failure) {
+            throw ClassFileException.of(failure);
+        }
+    }
+
+    /** Returns a visitor that collects a class, and passes it on rewritten. */
+    public static ClassVisitor before(ClassVisitor next, ClassModel type, ClassIndex index) {
+        ClassWriter collected = new ClassWriter(0);
+        return new ClassVisitor(OpenedClassReader.ASM_API, collected) {
+            @Override
+            public void visitEnd() {
+                byte[] classFile = collected.toByteArray();
+                OpenedClassReader.of(Objects.requireNonNullElse(rewrite(classFile, type, index), classFile))
+                        .accept(next, 0);
+            }
+        };
+    }
+
+    static boolean isCopy(String owner, String method) {
+        return method.equals("copyOf") && (owner.equals("java/util/Set") || owner.equals("java/util/Map"));
+    }
+
+    private boolean isStep(String owner, String method, String descriptor) {
+        return steps.computeIfAbsent(
+                owner + "." + method + descriptor,
+                any -> RecordedMethods.isOverridableStep(owner, method, descriptor, index));
+    }
+
+    @Override
+    public @Nullable MethodVisitor visitMethod(
+            int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
+        MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
+        return (access & Opcodes.ACC_BRIDGE) != 0
+                ? next
+                : new Calls(
+                        next,
+                        locals.getOrDefault(name + descriptor, 0),
+                        name.equals("<init>") && RECORD.equals(type.superName()));
+    }
+
+    @Override
+    public void visitEnd() {
+        String patches = ConstantPatches.of(type, index);
+        if (!patches.isEmpty()) {
+            int access = (type.isInterface() ? Opcodes.ACC_PUBLIC : Opcodes.ACC_PRIVATE)
+                    | Opcodes.ACC_STATIC
+                    | Opcodes.ACC_FINAL
+                    | Opcodes.ACC_SYNTHETIC;
+            visitField(access, Marks.PATCHES, "Ljava/lang/String;", null, patches)
+                    .visitEnd();
+            changed = true;
+        }
+        super.visitEnd();
+    }
+
+    private final class Locals extends ClassVisitor {
+        Locals() {
+            super(OpenedClassReader.ASM_API);
+        }
+
+        @Override
+        public MethodVisitor visitMethod(
+                int access, String name, String descriptor, @Nullable String signature, String @Nullable [] thrown) {
+            return new MethodVisitor(OpenedClassReader.ASM_API) {
+                @Override
+                public void visitMaxs(int maxStack, int maxLocals) {
+                    locals.put(name + descriptor, maxLocals);
+                }
+            };
+        }
+    }
+
+    private final class Calls extends MethodVisitor {
+        private final int firstFreeLocal;
+        private final boolean ordersCopies;
+        private int usedLocals;
+
+        Calls(@Nullable MethodVisitor next, int firstFreeLocal, boolean ordersCopies) {
+            super(OpenedClassReader.ASM_API, next);
+            this.firstFreeLocal = firstFreeLocal;
+            this.ordersCopies = ordersCopies;
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (ordersCopies && isCopy(owner, name)) {
+                super.visitMethodInsn(opcode, Marks.WORKFLOW_HOOKS, name, descriptor, false);
+                changed = true;
+                return;
+            }
+            if ((opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE)
+                    && isStep(owner, name, descriptor)) {
+                replaceReceiver(owner, Type.getArgumentTypes(descriptor));
+            }
+            super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+        }
+
+        /** Covers a method reference that is bound to its receiver. */
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            Type[] captured = Type.getArgumentTypes(descriptor);
+            if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
+                    && captured.length == 1
+                    && arguments[1] instanceof Handle target
+                    && (target.getTag() == Opcodes.H_INVOKEVIRTUAL || target.getTag() == Opcodes.H_INVOKEINTERFACE)
+                    && isStep(target.getOwner(), target.getName(), target.getDesc())) {
+                replaceReceiver(captured[0].getInternalName(), new Type[0]);
+            }
+            super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
+        }
+
+        /** The arguments wait in new local variables. No frame knows those, because the inserted code has no branch. */
+        private void replaceReceiver(String owner, Type[] arguments) {
+            int local = firstFreeLocal;
+            for (int i = arguments.length - 1; i >= 0; i--) {
+                super.visitVarInsn(arguments[i].getOpcode(Opcodes.ISTORE), local);
+                local += arguments[i].getSize();
+            }
+            usedLocals = Math.max(usedLocals, local);
+            super.visitMethodInsn(
+                    Opcodes.INVOKESTATIC,
+                    Marks.WORKFLOW_HOOKS,
+                    "receiverOfStep",
+                    "(Ljava/lang/Object;)Ljava/lang/Object;",
+                    false);
+            super.visitTypeInsn(Opcodes.CHECKCAST, owner);
+            for (Type each : arguments) {
+                local -= each.getSize();
+                super.visitVarInsn(each.getOpcode(Opcodes.ILOAD), local);
+            }
+            changed = true;
+        }
+
+        @Override
+        public void visitMaxs(int maxStack, int maxLocals) {
+            super.visitMaxs(maxStack, Math.max(maxLocals, usedLocals));
+        }
+    }
+}
