@@ -180,7 +180,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             throw failure(error);
         }
         boolean isHelper = weaver.isHelper(model, nest);
-        boolean servesWorkflows = weaver.servesWorkflows(classFile);
+        boolean servesWorkflows = weaver.servesWorkflows(new RawClassFile(classFile));
         return nest == null && plan.isEmpty() && !isHelper && !servesWorkflows
                 ? builder
                 : builder.visit(new Rewrite(classFile, plan, nest, isHelper, servesWorkflows, index));

@@ -112,6 +112,7 @@ public final class Weaver {
         byte[] classFile = raw.bytes();
         return Prefilter.of(raw).mayHaveAnnotations(passesOn)
                 || rules.mayConcern(classFile, near)
+                || servesWorkflows(raw)
                 || (ownership != null && (ownership.mayConcern(classFile, near) || StartClass.mayConcern(raw, near)));
     }
 
@@ -135,8 +136,8 @@ public final class Weaver {
     }
 
     /** Whether a class may need a final pass through {@link WorkflowRewriter}. */
-    boolean servesWorkflows(byte[] classFile) {
-        return ownership != null && ownership.servesWorkflows(classFile);
+    boolean servesWorkflows(RawClassFile raw) {
+        return ownership != null && ownership.servesWorkflows(raw);
     }
 
     /** Starts a survey, for builds that know all classes before weaving the first. Returns null if tracking is off. */
@@ -174,7 +175,7 @@ public final class Weaver {
         if (isHelper(type, nest)) {
             woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
         }
-        if (servesWorkflows(classFile)) {
+        if (servesWorkflows(new RawClassFile(classFile))) {
             byte[] last = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index);
             woven = last == null ? woven : last;
         }

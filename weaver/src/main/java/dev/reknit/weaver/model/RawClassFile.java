@@ -71,6 +71,9 @@ public final class RawClassFile {
     private static final String MAIN = "main";
     private static final String LOAD_CLASS = "loadClass";
 
+    /** The name of the attribute that describes the components of a record. */
+    private static final String RECORD = "Record";
+
     private final byte[] bytes;
     private final int entries;
     /** The offset at which the constant pool ends; set by the scan. */
@@ -88,6 +91,7 @@ public final class RawClassFile {
     private boolean hasDynamic;
     private boolean hasMain;
     private boolean hasLoadClass;
+    private boolean hasRecord;
 
     /** Creates a view of the bytes. */
     public RawClassFile(byte[] bytes) {
@@ -130,6 +134,11 @@ public final class RawClassFile {
     /** Whether the class may have a method {@code loadClass}. Costs nothing after a complete {@link #scan}. */
     public boolean mayHaveLoadClass() {
         return positions != null ? hasLoadClass : hasTextBeginning(LOAD_CLASS);
+    }
+
+    /** Whether the class may be a record. Costs nothing after a complete {@link #scan}. */
+    public boolean mayBeRecord() {
+        return positions != null ? hasRecord : hasTextBeginning(RECORD);
     }
 
     /** Whether any UTF-8 entry starts with one of several prefixes. */
@@ -201,6 +210,8 @@ public final class RawClassFile {
                     hasMain |= matches(at + 3, MAIN);
                 } else if (length == LOAD_CLASS.length()) {
                     hasLoadClass |= matches(at + 3, LOAD_CLASS);
+                } else if (length == RECORD.length()) {
+                    hasRecord |= matches(at + 3, RECORD);
                 }
             }
             hasDynamic |= tag == DYNAMIC;

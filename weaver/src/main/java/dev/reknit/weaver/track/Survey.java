@@ -65,8 +65,8 @@ public final class Survey {
     /** Makes an added class saveable, although no durable class of this build may refer to it. */
     public void addState(String name) {
         saving.helpers().addOwnModule();
-        saving.workflows().addState(name);
         index.find(name).ifPresent(type -> {
+            saving.workflows().add(type, List.of()); // The workflows of other modules may receive its records.
             StateTypes state = StateTypes.of(type, index);
             types.add(state);
             saving.types().add(state);

@@ -143,13 +143,12 @@ public final class TrackingDecisions {
     public boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
         return types.mayConcern(classFile, near)
                 || neighbours.mayConcern(classFile)
-                || saving.helpers().offer(classFile)
-                || servesWorkflows(classFile);
+                || saving.helpers().offer(classFile);
     }
 
     /** Returns whether a class may need the {@link WorkflowRewriter}. */
-    public boolean servesWorkflows(byte[] classFile) {
-        return saving.workflows().mayConcern(classFile);
+    public boolean servesWorkflows(RawClassFile raw) {
+        return saving.workflows().mayConcern(raw);
     }
 
     /** Records that a class stays unwoven. Returns false if it now belongs to a tracked nest, and must be woven. */

@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.stream.Stream;
 
 /**
  * Finds the classes that need the {@link WorkflowRewriter}: those with workflows or steps, the other callers of these
- * steps, and records that copy a set or map. Any record of the application may be the payload of a message, so all are
- * covered. Thread-safe.
+ * steps, and records that copy a set or map. Any record may be the payload of a message, and may be loaded before the
+ * workflow, so all records that see the engine are covered. Thread-safe.
  */
 final class WorkflowClasses {
     private static final String ENGINE = "dev/reknit/workflow/Workflows";
@@ -34,10 +35,13 @@ final class WorkflowClasses {
         this.scope = scope;
     }
 
-    /** Covers the application of a class with the given workflows and steps, if it has the engine. */
+    /**
+     * Covers the application of a class, given its workflows and steps. One without the runtime of workflows, which may
+     * only declare steps in an interface, must not come to need it.
+     */
     void add(ClassModel type, List<MethodModel> recorded) {
         Application application = Application.of(index, type.name());
-        if (applications.contains(application) || index.read(ENGINE) != null) {
+        if (applications.contains(application) || index.read(Marks.WORKFLOW_HOOKS) != null) {
             applications.add(application);
             for (MethodModel each : recorded) {
                 if (each.annotation(WorkflowMethods.WORKFLOW).isEmpty()) {
@@ -47,38 +51,47 @@ final class WorkflowClasses {
         }
     }
 
-    /** Covers the application of a class that is woven as state, whose records the workflows of other modules use. */
-    void addState(String name) {
-        applications.add(Application.of(index, name));
-    }
-
     /** Returns whether a class may need the rewriter. Returns quickly if there are no workflows. */
-    boolean mayConcern(byte[] classFile) {
-        ConstantPool pool =
-                applications.isEmpty() ? null : ConstantPool.of(classFile).orElse(null);
+    boolean mayConcern(RawClassFile raw) {
+        ConstantPool pool = applications.isEmpty() && !(raw.mayBeRecord() && raw.hasTextBeginning("copyOf"))
+                ? null
+                : ConstantPool.of(raw.bytes()).orElse(null);
         String name = pool == null ? null : pool.name();
         if (pool == null || name == null) {
             return false;
         }
-        RawClassFile raw = new RawClassFile(classFile);
-        return (raw.hasTextBeginning(WorkflowMethods.WORKFLOW)
-                        || raw.hasTextBeginning(WorkflowMethods.STEP)
-                        || hasCalls(pool))
+        boolean copies = copiesTable(pool);
+        return (copies
+                        || callsStep(pool)
+                        || raw.hasTextBeginning(List.of(WorkflowMethods.WORKFLOW, WorkflowMethods.STEP)))
                 && !raw.hasTextBeginning(Marks.WORKFLOW_HOOKS)
                 && scope.covers(name)
-                && applications.stream().anyMatch(each -> each.has(name));
+                && (isOfApplication(name) || (copies && index.find(ENGINE).isPresent()));
     }
 
-    private boolean hasCalls(ConstantPool pool) {
-        for (List<MemberReference> calls : List.of(pool.methods(), pool.interfaceMethods())) {
-            for (MemberReference each : calls) {
-                if (steps.contains(each.name() + each.descriptor())
-                        || (WorkflowRewriter.isCopy(each.owner(), each.name())
-                                && WorkflowRewriter.RECORD.equals(pool.superName()))) {
+    private boolean isOfApplication(String name) {
+        for (Application each : applications) {
+            if (each.has(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean copiesTable(ConstantPool pool) {
+        if (WorkflowRewriter.RECORD.equals(pool.superName())) {
+            for (MemberReference each : pool.interfaceMethods()) {
+                if (WorkflowRewriter.isCopy(each.owner(), each.name())) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    private boolean callsStep(ConstantPool pool) {
+        return !steps.isEmpty()
+                && Stream.concat(pool.methods().stream(), pool.interfaceMethods().stream())
+                        .anyMatch(each -> steps.contains(each.name() + each.descriptor()));
     }
 }
