@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.config.Configuration;
+import dev.reknit.runtime.config.ReplanAware;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.Event;
@@ -515,10 +516,16 @@ public final class Environment {
 
     void replan(Predicate<Target> concerned) {
         GuardedField.configurationChanged();
-        if (this == SYSTEM) {
-            FastPaths.gates().forEach(each -> each.renew(concerned));
-        } else {
-            ways.replaceAll((gate, known) -> known.renewed(concerned));
+        List<States.Entry<ReplanAware>> shared = states.all(ReplanAware.class);
+        shared.forEach(each -> each.state().replanning(concerned));
+        try {
+            if (this == SYSTEM) {
+                FastPaths.gates().forEach(each -> each.renew(concerned));
+            } else {
+                ways.replaceAll((gate, known) -> known.renewed(concerned));
+            }
+        } finally {
+            shared.forEach(each -> each.state().replanned());
         }
     }
 

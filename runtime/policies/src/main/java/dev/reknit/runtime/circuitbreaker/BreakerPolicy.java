@@ -16,7 +16,6 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.circuitbreaker.NestedCounting.Ending;
 import dev.reknit.runtime.event.Event.CallRejected;
-import dev.reknit.runtime.event.Event.SettingsDiffer;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.Interrupts;
@@ -41,7 +40,7 @@ final class BreakerPolicy implements Policy {
     private final Site site;
     private final Environment environment;
     private final BreakerSelector breakers;
-    private final @Nullable NamedSettings ofName;
+    private final NamedSettings.@Nullable Use ofName;
     private final BreakerMeters meters;
 
     /** Whether a call may belong to an enclosing attempt. MicroProfile specifies that every call counts. */
@@ -69,7 +68,9 @@ final class BreakerPolicy implements Policy {
         breakers = BreakerSelector.of(breaker, settings, meters, context);
         BreakerSelector.register(breakers, context);
         monitor(context);
-        ofName = name.isEmpty() ? null : context.named(name, NamedSettings.class, NamedSettings::new);
+        ofName = name.isEmpty()
+                ? null
+                : context.named(name, NamedSettings.class, NamedSettings::new).new Use(name, settings, context);
     }
 
     /**
@@ -111,9 +112,8 @@ final class BreakerPolicy implements Policy {
 
     @Override
     public void activate() {
-        Site other = ofName == null ? null : ofName.replace(settings, site);
-        if (other != null && environment.wants(SettingsDiffer.class)) {
-            environment.publish(new SettingsDiffer(site, name(), name, other));
+        if (ofName != null) {
+            ofName.activate();
         }
         breakers.adopt(settings, clock());
     }

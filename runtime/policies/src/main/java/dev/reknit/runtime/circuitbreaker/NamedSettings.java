@@ -1,32 +1,116 @@
 package dev.reknit.runtime.circuitbreaker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.PlanContext;
+import dev.reknit.runtime.config.ReplanAware;
+import dev.reknit.runtime.config.Target;
+import dev.reknit.runtime.event.Event.SettingsDiffer;
 import dev.reknit.runtime.event.Site;
-import java.util.HashSet;
-import java.util.Set;
+import java.lang.ref.WeakReference;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The current settings of a named breaker, and the method that supplied them. Thread-safe. */
-final class NamedSettings {
+/**
+ * Warns if the methods of a named breaker have different settings. A change of the configuration reaches them one by
+ * one, so they are compared when it has reached them all. Thread-safe.
+ */
+final class NamedSettings implements ReplanAware {
+    /** The methods that use the name, the latest last. Their plans keep them, so that their classes can be unloaded. */
+    @GuardedBy("this")
+    private final Map<String, WeakReference<Use>> uses = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private @Nullable BreakerSettings settings;
 
+    /** Whether the settings have changed since the methods were compared. */
     @GuardedBy("this")
-    private @Nullable Site from;
+    private boolean changed;
 
     @GuardedBy("this")
-    private final Set<String> methods = new HashSet<>();
+    private int replans;
 
-    /**
-     * Replaces the settings. If they are the first of their method, and the previous ones were different, returns the
-     * method that supplied those; otherwise returns null. Later settings are not compared, because a change of the
-     * configuration reaches the methods one by one.
-     */
-    synchronized @Nullable Site replace(BreakerSettings next, Site site) {
-        boolean first = methods.add(site.owner().getName() + "/" + site.member());
-        Site before = first && settings != null && !settings.equals(next) ? from : null;
-        settings = next;
-        from = site;
-        return before;
+    /** The settings that one method gives the breaker. */
+    final class Use {
+        private final String name;
+        private final BreakerSettings own;
+        private final PlanContext context;
+
+        Use(String name, BreakerSettings own, PlanContext context) {
+            this.name = name;
+            this.own = own;
+            this.context = context;
+        }
+
+        /** Records that these are now the settings of the breaker. */
+        void activate() {
+            add(this);
+            report();
+        }
+
+        private Site site() {
+            return context.method().site();
+        }
+    }
+
+    private record Conflict(Use latest, Use other) {}
+
+    private synchronized void add(Use use) {
+        String method = use.context.bean().getName() + "/" + use.site().member();
+        uses.remove(method);
+        uses.put(method, new WeakReference<>(use));
+        changed |= settings != null && !settings.equals(use.own);
+        settings = use.own;
+    }
+
+    /** Forgets the methods that get new plans, since these may have no breaker of this name. */
+    @Override
+    public synchronized void replanning(Predicate<Target> concerned) {
+        replans++;
+        uses.values().removeIf(each -> {
+            Use use = each.get();
+            return use == null || concerned.test(use.context.method().configuredAs(use.context.bean()));
+        });
+    }
+
+    @Override
+    public void replanned() {
+        synchronized (this) {
+            replans--;
+        }
+        report();
+    }
+
+    private void report() {
+        Conflict found = takeConflict();
+        if (found != null) {
+            Environment environment = found.latest.context.environment();
+            if (environment.wants(SettingsDiffer.class)) {
+                environment.publish(new SettingsDiffer(
+                        found.latest.site(), "CircuitBreaker", found.latest.name, found.other.site()));
+            }
+        }
+    }
+
+    private synchronized @Nullable Conflict takeConflict() {
+        if (!changed || replans > 0) {
+            return null;
+        }
+        changed = false;
+        Use latest = null;
+        Use other = null;
+        for (WeakReference<Use> each : uses.values()) {
+            Use use = each.get();
+            if (use != null && use.own.equals(settings)) {
+                latest = use;
+            } else if (use != null) {
+                other = use;
+            }
+        }
+        return latest == null || other == null || latest.site().equals(other.site())
+                ? null
+                : new Conflict(latest, other);
     }
 }
