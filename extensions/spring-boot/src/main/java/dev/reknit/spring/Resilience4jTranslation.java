@@ -138,6 +138,9 @@ final class Resilience4jTranslation {
                     "jitterRatio",
                     factor == null ? DEFAULT_RANDOM_FACTOR : decimal(factor).toPlainString(),
                     random);
+            if (longest != null) {
+                add(PolicyOptions.CAP_JITTER, "true", longest);
+            }
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ class KnownDifferencesTest {
                 public java.util.concurrent.Future<String> plain(Supplier<java.util.concurrent.Future<String>> s) {
                     return s.get();
                 }
+                @Retry(name = "random") public String random(Callable<String> s) throws Exception { return s.call(); }
                 @TimeLimiter(name = "n")
                 public CompletableFuture<String> timed(Callable<CompletableFuture<String>> s) throws Exception {
                     return s.call();
@@ -65,6 +67,9 @@ class KnownDifferencesTest {
     private static final String SETTINGS = """
             resilience4j:
               bulkhead.instances.one.maxConcurrentCalls: 1
+              retry.instances.random:
+                { maxAttempts: 20, waitDuration: 100ms, enableRandomizedWait: true, randomizedWaitFactor: 0.5,
+                  enableExponentialBackoff: true, exponentialBackoffMultiplier: 2, exponentialMaxWaitDuration: 300ms }
               circuitbreaker.instances:
                 ten.slidingWindowSize: 10
                 small: { slidingWindowSize: 1, permittedNumberOfCallsInHalfOpenState: 1, waitDurationInOpenState: 1s }
@@ -84,6 +89,7 @@ class KnownDifferencesTest {
             timeLimits();
             breakers();
             factories();
+            randomizedWaits();
         }
         softly.assertAll();
     }
@@ -202,6 +208,24 @@ class KnownDifferencesTest {
             assertThat(outcomes).endsWith("CircuitBreakerOpenException");
             return String.valueOf(outcomes.stream().filter("cached"::equals).count());
         });
+    }
+
+    /** This is no difference: the maximum applies to the randomized wait. */
+    private void randomizedWaits() {
+        List<List<Long>> waits = both.run(example -> {
+            List<Long> starts = new ArrayList<>();
+            var unused = outcome(example.start("Calls.random", (Callable<String>) () -> {
+                starts.add(TimeUnit.NANOSECONDS.toMillis(time.nanoTime()));
+                throw new IOException();
+            }));
+            return IntStream.range(1, starts.size())
+                    .mapToObj(i -> starts.get(i) - starts.get(i - 1))
+                    .toList();
+        });
+        for (List<Long> each : waits) {
+            softly.assertThat(each).hasSize(19).allMatch(wait -> wait >= 50 && wait <= 300);
+            softly.assertThat(each.subList(3, each.size())).containsOnly(300L);
+        }
     }
 
     private void factories() throws IOException {

@@ -34,7 +34,8 @@ public final class Validity {
                     Key.NON_FALLBACK,
                     PolicyOptions.TRIALS_BY_RATIO,
                     PolicyOptions.IGNORE_SKIPPED,
-                    PolicyOptions.COUNT_REJECTIONS -> Values.flag(setting);
+                    PolicyOptions.COUNT_REJECTIONS,
+                    PolicyOptions.CAP_JITTER -> Values.flag(setting);
             case Key.ORDER -> Orders.parse(setting, policies);
             case Key.POLL -> pollNanos(setting);
             case Compatibility.KEY -> compatibility(setting);

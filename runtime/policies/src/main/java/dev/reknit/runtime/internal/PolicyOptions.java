@@ -16,6 +16,9 @@ public final class PolicyOptions {
     /** Whether a breaker treats the rejections of other policies like any exception. */
     public static final String COUNT_REJECTIONS = "countRejections";
 
+    /** Whether a retry's {@code maxDelay} limits the wait after its jitter, instead of before. */
+    public static final String CAP_JITTER = "capJitter";
+
     /** Narrows {@code retryOn} or {@code failOn} to the exceptions that it accepts. */
     public static final String FAILURE_TEST = "failureTest";
 
@@ -34,6 +37,7 @@ public final class PolicyOptions {
             new Option(RESULT_TEST, Kind.IMPORTED_TEST, ""));
 
     private static final List<Option> OF_RETRY = List.of(
+            new Option(CAP_JITTER, Kind.IMPORTED_FLAG, "maxDelay"),
             new Option(FAILURE_TEST, Kind.IMPORTED_TEST, "retryOn"),
             new Option(IGNORE_TEST, Kind.IMPORTED_TEST, "abortOn"),
             new Option(RESULT_TEST, Kind.IMPORTED_TEST, "on"));

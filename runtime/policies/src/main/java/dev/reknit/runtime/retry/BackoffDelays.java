@@ -5,8 +5,15 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** How long to wait before each retry. A pure function of its arguments. */
-record BackoffDelays(RetrySettings settings) {
+/**
+ * How long to wait before each retry. A pure function of its arguments.
+ *
+ * @param capsJitter whether the maximum of an exponential backoff applies after the jitter, instead of before
+ */
+record BackoffDelays(RetrySettings settings, boolean capsJitter) {
+    BackoffDelays(RetrySettings settings) {
+        this(settings, false);
+    }
 
     /**
      * The wait before a retry.
@@ -16,9 +23,11 @@ record BackoffDelays(RetrySettings settings) {
      * @return nanoseconds, 0 or more
      */
     long before(int retry, Duration requested, RandomGenerator random) {
-        long wait = grown(retry);
+        boolean capped = capsJitter && settings.backoff() == Backoff.EXPONENTIAL;
+        long wait = capped ? exponential(retry) : grown(retry);
         long hint = TimeUnit.NANOSECONDS.convert(requested);
         long own = between(Math.max(0, wait - jitter(wait)), plusJitter(wait), random);
+        own = capped ? Math.min(own, settings.maxDelayNanos()) : own;
         // Add jitter to the requested wait, so that callers that received the same hint do not all retry at the same
         // moment.
         return hint > 0 ? Math.max(own, between(hint, plusJitter(hint), random)) : own;
@@ -29,9 +38,13 @@ record BackoffDelays(RetrySettings settings) {
         long first = settings.delayNanos();
         long longest = settings.maxDelayNanos();
         if (settings.backoff() == Backoff.EXPONENTIAL) {
-            return Math.min(longest, (long) (first * Math.pow(settings.factor(), retry - 1)));
+            return Math.min(longest, exponential(retry));
         }
         return settings.backoff() == Backoff.FIBONACCI ? fibonacci(retry, first, longest) : first;
+    }
+
+    private long exponential(int retry) {
+        return (long) (settings.delayNanos() * Math.pow(settings.factor(), retry - 1));
     }
 
     private static long fibonacci(int retry, long first, long longest) {

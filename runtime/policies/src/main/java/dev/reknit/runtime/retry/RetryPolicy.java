@@ -65,7 +65,7 @@ final class RetryPolicy implements Policy {
                 : BudgetShare.of(
                         context, name(), budgetName, new BudgetNumbers(retry.budgetRatio(), retry.budgetFloor()));
         meters = new RetryMeters(context.meters());
-        waits = new BackoffDelays(settings);
+        waits = new BackoffDelays(settings, Boolean.TRUE.equals(options.get(PolicyOptions.CAP_JITTER)));
         matcher = new FailureMatcher(retry.retryOn(), retry.abortOn());
         failureTest = (Predicate<Object>) options.get(PolicyOptions.FAILURE_TEST);
         ignoreTest = (Predicate<Object>) options.get(PolicyOptions.IGNORE_TEST);
