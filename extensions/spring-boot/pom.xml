@@ -180,6 +180,11 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <dependency>
+            <groupId>org.yaml</groupId>
+            <artifactId>snakeyaml</artifactId>
+            <scope>provided</scope>
+        </dependency>
         <!-- Spring's classes about health have its annotations, which the compiler looks for. -->
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

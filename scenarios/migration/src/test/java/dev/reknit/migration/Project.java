@@ -45,7 +45,15 @@ final class Project {
     private static final String[] SIGNATURES = {
         "package api; public interface Api { @org.springframework.retry.annotation.Retryable void m(); }",
         "package org.reactivestreams; public interface Publisher<T> {}",
-        "package reactor.core.publisher; public class Mono<T> implements org.reactivestreams.Publisher<T> {}",
+        """
+        package reactor.core.publisher;
+        public class Mono<T> implements org.reactivestreams.Publisher<T> {
+            public native Mono<T> onErrorComplete(Class<? extends Throwable> type);
+        }""",
+        "package org.springframework.transaction.annotation; public @interface Transactional {}",
+        """
+        package org.springframework.cloud.client.circuitbreaker;
+        public interface CircuitBreakerFactory { CircuitBreaker create(String id); }""",
         "package reactor.core.publisher; public class Flux<T> implements org.reactivestreams.Publisher<T> {}",
         "package org.springframework.boot.autoconfigure; public @interface SpringBootApplication {}",
         """
@@ -151,9 +159,10 @@ final class Project {
         for (Result each : recipe.run(new InMemoryLargeSourceSet(files), context)
                 .getChangeset()
                 .getAllResults()) {
-            changed.put(
-                    each.getAfter().getSourcePath().toString().replace('\\', '/'),
-                    each.getAfter().printAll());
+            String path = each.getAfter().getSourcePath().toString().replace('\\', '/');
+            assertThat(changed.put(path, each.getAfter().printAll()))
+                    .as("a second result for %s", path)
+                    .isNull();
         }
         return changed;
     }

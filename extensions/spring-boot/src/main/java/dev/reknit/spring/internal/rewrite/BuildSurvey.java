@@ -42,6 +42,7 @@ public final class BuildSurvey {
     private final List<Source> sources = new ArrayList<>();
     private final Map<UUID, ClassPath> classPaths = new HashMap<>();
     private final Map<String, String> aliases = new HashMap<>();
+    private final SettingsDifferences settings = new SettingsDifferences();
     private boolean timeLimits;
     private boolean rejections;
     private boolean cloudFactory;
@@ -70,6 +71,8 @@ public final class BuildSurvey {
             buildFiles.put(file.getSourcePath(), new BuildFile(file, project));
         } else if (file.getSourcePath().endsWith("gradle/libs.versions.toml")) {
             aliases.putAll(GradleEdit.aliases(SourceText.of(file)));
+        } else if (library == OldLibrary.RESILIENCE4J && SettingsFile.isSettings(file)) {
+            settings.addNames(SettingsFile.of(file));
         } else if (SourceText.isJava(file) || SourceText.isKotlinOrGroovy(file)) {
             ModuleNeeds needs = SourceNeeds.of(file, library);
             sources.add(new Source(file.getSourcePath(), project, needs));
@@ -88,12 +91,17 @@ public final class BuildSurvey {
         if (!(file instanceof J.CompilationUnit unit)) {
             return;
         }
+        settings.addNames(unit);
         for (JavaType each : unit.getTypesInUse().getTypesInUse()) {
             String name = OldLibrary.name(each);
             timeLimits |= name.startsWith("io.github.resilience4j.timelimiter.");
             rejections |= REJECTING.matcher(name).matches();
             if (name.equals(APPLICATION) && needs.hasMainSources && classPath.library()) {
                 needs.mainArtifacts.add(ModuleNeeds.STARTER);
+                if (classPath.cloudFactory()) {
+                    needs.marks.addAll(ModuleNeeds.OF_BREAKERS);
+                    needs.marks.add(ReviewMark.CLOUD_THREAD_POOL);
+                }
                 needs.withoutCloudBulkheads = classPath.cloudFactory() && !classPath.bulkhead();
                 if (classPath.reactor()) {
                     needs.hadReactorOperators = true;
@@ -119,6 +127,20 @@ public final class BuildSurvey {
                 names.stream().anyMatch(each -> each.startsWith("io.github.resilience4j.reactor.")),
                 names.stream().anyMatch(SPRING_RETRY_CLIENTS::contains),
                 names.stream().anyMatch(DISPATCHERS::contains));
+    }
+
+    /** Returns the text of a settings file with its marks. A build that has been migrated gets none. */
+    String marked(SourceFile file) {
+        return library == OldLibrary.RESILIENCE4J && modules().values().stream().anyMatch(ModuleNeeds::needsArtifacts)
+                ? settings.marked(SettingsFile.of(file))
+                : SourceText.of(file);
+    }
+
+    /** Returns the marks that concern a whole module. */
+    List<ReviewMark> marks(Path module, ModuleNeeds needs) {
+        return needs.marks.stream()
+                .filter(each -> each != ReviewMark.CLOUD_THREAD_POOL || !hadNoCloudBulkheads(module, needs))
+                .toList();
     }
 
     /** Returns whether any module has a time limiter. Its exception can reach the handlers of other modules. */

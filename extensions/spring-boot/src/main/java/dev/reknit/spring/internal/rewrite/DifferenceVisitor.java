@@ -137,6 +137,12 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         markIf(
                 survey.hasTimeLimits() && type.equals("java.util.concurrent.TimeoutException") && isHandled(name),
                 ReviewMark.TIMEOUT_EXCEPTION);
+        markIf(
+                survey.hasTimeLimits()
+                        && type.equals(MethodDifferences.UNCHECKED)
+                        && name.getFieldType() == null
+                        && UncheckedHandlers.selectsFailures(getCursor()),
+                ReviewMark.UNCHECKED_TIMEOUT);
         return super.visitIdentifier(name, context);
     }
 
@@ -277,6 +283,8 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         if (marks.contains(ReviewMark.RETRY_CONTEXT)) {
             marks.remove(ReviewMark.SPRING_RETRY);
         }
+        Set<String> present = MarkInsertion.annotations(declaration);
+        marks.removeIf(each -> present.contains(each.annotation));
         String source =
                 getCursor().firstEnclosingOrThrow(J.CompilationUnit.class).printAll();
         String lineBreak = SourceText.newline(source) + declaration.getPrefix().getIndent();

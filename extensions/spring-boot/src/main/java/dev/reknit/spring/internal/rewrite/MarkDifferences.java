@@ -9,8 +9,8 @@ import org.openrewrite.SourceFile;
 import org.openrewrite.java.tree.J;
 
 /**
- * Marks the code whose behaviour the migration changes, and all uses of the old library that are not translated. It runs
- * first, while the files have their types.
+ * Marks the code and the settings whose behaviour the migration changes, and all uses of the old library that are not
+ * translated. It runs first, while the files have their types.
  */
 public final class MarkDifferences extends MigrationStep {
     private static final Pattern IMPORT = Pattern.compile("(?m)^import\\s.*\\R");
@@ -36,6 +36,9 @@ public final class MarkDifferences extends MigrationStep {
     SourceFile edit(SourceFile file, BuildSurvey survey, ExecutionContext context) {
         if (file instanceof J.CompilationUnit unit) {
             return (SourceFile) new DifferenceVisitor(old(), survey).visitNonNull(unit, context);
+        }
+        if (SettingsFile.isSettings(file) && SourceNeeds.isMain(file)) {
+            return SourceText.edit(file, text -> survey.marked(file));
         }
         if (SourceText.isKotlinOrGroovy(file)) {
             return SourceText.edit(file, this::markFile);

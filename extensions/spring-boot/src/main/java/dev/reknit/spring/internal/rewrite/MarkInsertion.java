@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.openrewrite.Tree;
 import org.openrewrite.internal.ListUtils;
 import org.openrewrite.java.tree.Expression;
@@ -38,6 +40,16 @@ final class MarkInsertion {
         }
         J.VariableDeclarations moved = moveDown((J.VariableDeclarations) declaration, lineBreak);
         return (T) moved.withLeadingAnnotations(ListUtils.concatAll(added, moved.getLeadingAnnotations()));
+    }
+
+    /** Returns the simple names of a declaration's annotations, among which are the marks of an earlier run. */
+    static Set<String> annotations(J declaration) {
+        List<J.Annotation> present = declaration instanceof J.MethodDeclaration method
+                ? method.getLeadingAnnotations()
+                : declaration instanceof J.ClassDeclaration type
+                        ? type.getLeadingAnnotations()
+                        : ((J.VariableDeclarations) declaration).getLeadingAnnotations();
+        return present.stream().map(J.Annotation::getSimpleName).collect(Collectors.toSet());
     }
 
     private static J.Annotation annotation(ReviewMark mark, Space prefix) {

@@ -12,8 +12,10 @@ import org.openrewrite.java.tree.TypeUtils;
 /** Finds the differences that follow from the signature and the annotations of one method. */
 final class MethodDifferences {
     static final String FLUX = "reactor.core.publisher.Flux";
+    static final String UNCHECKED = "java.lang.RuntimeException";
 
-    private static final String UNCHECKED = "java.lang.RuntimeException";
+    private static final Pattern TRANSACTIONAL =
+            Pattern.compile("(org\\.springframework\\.transaction\\.annotation|jakarta\\.transaction)\\.Transactional");
     private static final String HANDLER = "org.springframework.web.bind.annotation.ExceptionHandler";
     private static final Pattern OTHER_REACTIVE_TYPE =
             Pattern.compile("org\\.reactivestreams\\.Publisher|io\\.reactivex\\..*");
@@ -48,12 +50,16 @@ final class MethodDifferences {
         boolean publisher = flux || TypeUtils.isAssignableTo("reactor.core.publisher.Mono", result);
         boolean stage = TypeUtils.isAssignableTo("java.util.concurrent.CompletionStage", result);
         boolean future = TypeUtils.isAssignableTo("java.util.concurrent.Future", result);
+        boolean retried = library.isRetried(method);
+        markIf(
+                retried && method.getThrownExceptions().stream().anyMatch(MethodDifferences::isInterrupt),
+                ReviewMark.INTERRUPT);
+        markIf((retried || !fallbacks().isEmpty()) && isTransactional(), ReviewMark.TRANSACTION);
         if (library == OldLibrary.SPRING_RETRY) {
             markIf(publisher || stage || future, ReviewMark.ASYNCHRONOUS_RESULT);
             return;
         }
         boolean otherReactive = !publisher && TypeUtils.isAssignableTo(OTHER_REACTIVE_TYPE, result);
-        boolean retried = policies.contains("Retry");
         boolean timed = policies.contains("TimeLimiter");
         boolean semaphore = policies.contains("Bulkhead") && !hasThreadPool();
         markIf(publisher, ReviewMark.PUBLISHER);
@@ -65,11 +71,14 @@ final class MethodDifferences {
         markIf(timed && !stage && !publisher && !otherReactive, ReviewMark.BLOCKING_TIME_LIMIT);
         markIf(stage && timed && semaphore, ReviewMark.HELD_PERMIT);
         markIf(stage && (semaphore || policies.contains("RateLimiter")), ReviewMark.WAITING);
-        markIf(
-                retried && method.getThrownExceptions().stream().anyMatch(MethodDifferences::isInterrupt),
-                ReviewMark.INTERRUPT);
         // Other results never passed a timeout on as it was. It may come from the time limit of another method.
         markFallbacks(survey.hasTimeLimits() && (stage || publisher));
+    }
+
+    private boolean isTransactional() {
+        return Stream.concat(method.getAnnotations().stream(), method.getDeclaringType().getAnnotations().stream())
+                .map(OldLibrary::name)
+                .anyMatch(TRANSACTIONAL.asMatchPredicate());
     }
 
     private static boolean isInterrupt(JavaType thrown) {
@@ -101,7 +110,8 @@ final class MethodDifferences {
 
     /** Returns the methods that a policy names as its fallback, inherited ones included. */
     private List<JavaType.Method> fallbacks() {
-        List<Object> names = values(policyAnnotations(), "fallbackMethod").toList();
+        List<Object> names =
+                values(library.annotations(method), "fallbackMethod").toList();
         JavaType.FullyQualified owner = method.getDeclaringType();
         return Stream.concat(Stream.of(owner), OldLibrary.supertypes(owner).stream())
                 .flatMap(each -> each.getMethods().stream())
@@ -110,15 +120,9 @@ final class MethodDifferences {
     }
 
     private boolean hasThreadPool() {
-        return values(policyAnnotations(), "type")
+        return values(library.annotations(method), "type")
                 .anyMatch(each ->
                         each instanceof JavaType.Variable type && type.getName().equals("THREADPOOL"));
-    }
-
-    private List<JavaType.FullyQualified> policyAnnotations() {
-        return Stream.concat(method.getAnnotations().stream(), method.getDeclaringType().getAnnotations().stream())
-                .filter(library::owns)
-                .toList();
     }
 
     /** A handler that lists no exceptions handles those of its parameters. */
@@ -137,7 +141,7 @@ final class MethodDifferences {
     }
 
     /** Returns the values of an attribute as the compiler has evaluated them; of an array, its elements. */
-    private static Stream<Object> values(List<JavaType.FullyQualified> annotations, String attribute) {
+    static Stream<Object> values(List<JavaType.FullyQualified> annotations, String attribute) {
         return annotations.stream()
                 .flatMap(each -> each instanceof JavaType.Annotation set ? set.getValues().stream() : Stream.empty())
                 .filter(each -> each.getElement() instanceof JavaType.Method element

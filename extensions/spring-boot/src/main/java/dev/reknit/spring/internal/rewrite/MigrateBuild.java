@@ -3,18 +3,21 @@ package dev.reknit.spring.internal.rewrite;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.openrewrite.ExecutionContext;
 import org.openrewrite.SourceFile;
 import org.openrewrite.text.PlainText;
 
 /**
  * Replaces the old library in the build. Reknit's artifacts take the place of its dependencies, and each module gets the
- * artifacts, the plugin and the {@code reknit.properties} that its own sources need.
+ * artifacts, the plugin and the {@code reknit.properties} that its own sources need. That file also has the marks that
+ * concern the whole module.
  */
 public final class MigrateBuild extends MigrationStep {
     private static final Addition COMPATIBILITY = new Addition(
@@ -62,9 +65,13 @@ public final class MigrateBuild extends MigrationStep {
 
     /** Creates the missing files without content, which {@link #edit} then adds. */
     @Override
-    public Collection<SourceFile> generate(BuildSurvey survey, ExecutionContext context) {
-        List<Path> needed = new ArrayList<>();
+    public Collection<SourceFile> generate(
+            BuildSurvey survey, Collection<SourceFile> generated, ExecutionContext context) {
+        Set<Path> needed = new TreeSet<>();
         survey.modules().forEach((module, needs) -> {
+            if (!needs.marks.isEmpty()) {
+                needed.add(COMPATIBILITY.path(module));
+            }
             additions(module, needs, survey).forEach(each -> needed.add(each.path(module)));
             if (needs.needsArtifacts() && survey.buildFiles(module).isEmpty()) {
                 for (String dsl : List.of("", ".kts")) {
@@ -74,6 +81,8 @@ public final class MigrateBuild extends MigrationStep {
                 }
             }
         });
+        // The recipe of the other library may need the same file.
+        generated.forEach(each -> needed.remove(each.getSourcePath()));
         return needed.stream()
                 .filter(each -> !survey.hasFile(each))
                 .<SourceFile>map(
@@ -92,15 +101,29 @@ public final class MigrateBuild extends MigrationStep {
                             file,
                             text -> new GradleEdit(text, old(), survey.aliases()).apply(needs, survey.keepsLibrary()));
         }
+        SourceFile edited = file;
         for (Map.Entry<Path, ModuleNeeds> module : survey.modules().entrySet()) {
+            if (COMPATIBILITY.path(module.getKey()).equals(path)) {
+                edited =
+                        SourceText.edit(edited, text -> marked(text, survey.marks(module.getKey(), module.getValue())));
+            }
             for (Addition each : List.of(COMPATIBILITY, NO_BULKHEADS)) {
                 if (each.path(module.getKey()).equals(path)
                         && additions(module.getKey(), module.getValue(), survey).contains(each)) {
-                    return SourceText.edit(file, each::addTo);
+                    edited = SourceText.edit(edited, each::addTo);
                 }
             }
         }
-        return file;
+        return edited;
+    }
+
+    private static String marked(String text, List<ReviewMark> marks) {
+        String newline = SourceText.newline(text);
+        String comments = marks.stream()
+                .filter(each -> !text.contains(each.comment()))
+                .map(each -> "# " + each.comment() + newline)
+                .collect(Collectors.joining());
+        return comments + (comments.isEmpty() || text.isEmpty() ? "" : newline) + text;
     }
 
     /** Reknit reads every {@code reknit.properties} on the class path, and a library's own tests need one too. */

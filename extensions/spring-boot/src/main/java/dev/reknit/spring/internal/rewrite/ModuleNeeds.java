@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -21,6 +22,13 @@ final class ModuleNeeds {
 
     /** The version of the jar that contains the recipes. */
     static final String VERSION = version();
+
+    /** The differences that concern every breaker. */
+    static final Set<ReviewMark> OF_BREAKERS = Set.of(
+            ReviewMark.LATE_OUTCOME, ReviewMark.NESTED_CALLS, ReviewMark.CANCELLED_TRIALS, ReviewMark.SLOW_DEFAULT);
+
+    /** The differences that are marked once for the module, because they depend on what happens at run time. */
+    final Set<ReviewMark> marks = EnumSet.noneOf(ReviewMark.class);
 
     final Set<String> mainArtifacts = new TreeSet<>();
     final Set<String> testArtifacts = new TreeSet<>();
@@ -50,6 +58,7 @@ final class ModuleNeeds {
     }
 
     void add(ModuleNeeds other) {
+        marks.addAll(other.marks);
         mainArtifacts.addAll(other.mainArtifacts);
         testArtifacts.addAll(other.testArtifacts);
         weavesMain |= other.weavesMain;

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.openrewrite.java.tree.Flag;
 import org.openrewrite.java.tree.JavaType;
@@ -87,6 +88,17 @@ enum OldLibrary {
             found.addAll(policies(method.getDeclaringType().getAnnotations()));
         }
         return found;
+    }
+
+    boolean isRetried(JavaType.Method method) {
+        return policies(method).contains(this == RESILIENCE4J ? "Retry" : "Retryable");
+    }
+
+    /** Returns the library's annotations of a method and of its class. */
+    List<JavaType.FullyQualified> annotations(JavaType.Method method) {
+        return Stream.concat(method.getAnnotations().stream(), method.getDeclaringType().getAnnotations().stream())
+                .filter(this::owns)
+                .toList();
     }
 
     /** Returns the policies that Reknit gives a method because a supertype or an overridden method has them. */

@@ -1,9 +1,8 @@
 package dev.reknit.spring.internal.rewrite;
 
 /**
- * An annotation that does not exist, so that the compiler stops where the behaviour changes. Its argument states the
- * difference and the remedy. That text has no semicolon, parenthesis or at sign, which later text edits would take for
- * code.
+ * A difference and its remedy. In code, it is an annotation that does not exist, so that the compiler stops there; in
+ * settings, a comment. The text has no semicolon, parenthesis or at sign, which later text edits would take for code.
  */
 enum ReviewMark {
     CALL_ON_THIS(
@@ -23,6 +22,10 @@ enum ReviewMark {
             "Lifecycle",
             "The policies of this class now also guard and count Spring's calls of its setters and lifecycle methods.",
             "Move the policies to the business methods."),
+    TRANSACTION(
+            "Transaction",
+            "A failure in the caller's transaction now gets no retry and no fallback, and with Retry a checked exception rolls back.",
+            "Retry the method that begins the transaction, and list the exceptions that must commit in noRollbackFor."),
     INHERITED_POLICY(
             "InheritedPolicy",
             "The policies of a supertype did not apply to this method, and now do.",
@@ -67,7 +70,7 @@ enum ReviewMark {
     INTERRUPT(
             "Interrupt",
             "An InterruptedException was retried, and no longer is.",
-            "To retry it, list it in retryExceptions."),
+            "To retry it, list it in retryExceptions or retryOn."),
     FALLBACK_OVERLOADS(
             "FallbackOverloads",
             "The fallback with the parameters now wins over one without them, even if its exception is less specific.",
@@ -78,7 +81,7 @@ enum ReviewMark {
             "Adapt clients and tests, or set reknit.web.rejections to false."),
     UNCHECKED_TIMEOUT(
             "UncheckedTimeout",
-            "A fallback or handler for RuntimeException missed timeouts, and now gets them.",
+            "A fallback, handler or test for RuntimeException missed timeouts, and now gets them.",
             "To pass them on, test for dev.reknit.TimeoutException there."),
     TIMEOUT_EXCEPTION(
             "TimeoutException",
@@ -105,6 +108,42 @@ enum ReviewMark {
             "Configuration",
             "A policy has only one name.",
             "Remove configuration, and add an instance of this name that has it as its baseConfig."),
+    LATE_OUTCOME(
+            "LateOutcome",
+            "A call that ended after its breaker had changed state counted in the new state, and no longer counts.",
+            "Adapt the tests and alerts that expect such a call to open the breaker again."),
+    NESTED_CALLS(
+            "NestedCalls",
+            "Nested calls on one breaker each counted, also across beans, and now count once.",
+            "To count each, give the inner method a breaker of another name."),
+    CANCELLED_TRIALS(
+            "CancelledTrials",
+            "A breaker whose trials kept being cancelled stayed half-open, and now closes.",
+            "To count them as failures, add a time limit that is shorter than the caller's."),
+    SLOW_DEFAULT(
+            "SlowDefault",
+            "A breaker without a slowCall key took calls of over 60 s for slow, and no longer does.",
+            "Set slowCallDurationThreshold to 60s if such calls must open it."),
+    SLOW_CALL(
+            "SlowCall",
+            "A slow call counted when it ended, and now counts while it runs, so the breakers in this file may open earlier.",
+            "If that is too early, raise slowCallRateThreshold or minimumNumberOfCalls."),
+    TIME_WINDOW(
+            "TimeWindow",
+            "The TIME_BASED windows in this file moved each second, and now move in tenths of their length.",
+            "If each outcome must count for the full time, raise slidingWindowSize by a ninth."),
+    RATE_PERIOD(
+            "RatePeriod",
+            "The periods in this file followed a fixed schedule, and now each begins with a call.",
+            "If no span of this length may exceed the limit, set type = ROLLING on RateLimit."),
+    SIMILAR_NAMES(
+            "SimilarNames",
+            "Names that differ only in case or separators were different instances, and now have the same settings.",
+            "Rename one, or spell them alike:"),
+    CLOUD_THREAD_POOL(
+            "CloudThreadPool",
+            "Spring Cloud's thread pool grew only when its queue was full, and now runs maxThreadPoolSize calls at once, or without settings 100 more than there are processors.",
+            "Set maxThreadPoolSize under resilience4j.thread-pool-bulkhead to the number that may run together."),
     RESILIENCE4J(
             "Resilience4j",
             "This code uses Resilience4j, which no longer sees or controls the guarded calls.",
@@ -125,6 +164,14 @@ enum ReviewMark {
             "Recover",
             "A fallback is no longer found by its signature.",
             "Name this method in a Fallback annotation on each retried method, and remove Recover."),
+    UNRECOVERED(
+            "Unrecovered",
+            "An exception that no Recover method accepted became an ExhaustedRetryException, and now reaches the caller as it is, or a fallback that accepts its cause.",
+            "Handle it in the caller, or add a fallback for Exception."),
+    RETRIED_ERROR(
+            "RetriedError",
+            "With noRetryFor alone, an Error was retried, and no longer is.",
+            "To retry it, add retryOn = Throwable.class."),
     RETRY_CONTEXT(
             "RetryContext",
             "Spring Retry's context is null in a method that Reknit retries.",
@@ -142,5 +189,10 @@ enum ReviewMark {
     ReviewMark(String subject, String difference, String remedy) {
         this.annotation = "Review" + subject;
         this.text = difference + " " + remedy;
+    }
+
+    /** Returns the mark as the text of a comment. */
+    String comment() {
+        return annotation + ": " + text;
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.spring.internal.rewrite;
 
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.openrewrite.SourceFile;
 import org.openrewrite.java.marker.JavaSourceSet;
 import org.openrewrite.java.tree.J;
@@ -11,6 +12,8 @@ import org.openrewrite.java.tree.TypeUtils;
 /** Finds what one source file will need after the migration. */
 final class SourceNeeds {
     private static final Pattern PUBLISHER = Pattern.compile("reactor\\.core\\.publisher\\.(Mono|Flux)");
+    private static final Pattern BREAKER =
+            Pattern.compile("io\\.github\\.resilience4j\\.circuitbreaker\\.(?!CallNotPermittedException)");
     private static final Pattern SUSPEND = Pattern.compile("\\bsuspend\\s+fun\\b");
 
     private final OldLibrary library;
@@ -26,17 +29,20 @@ final class SourceNeeds {
     }
 
     static ModuleNeeds of(SourceFile file, OldLibrary library) {
-        boolean main = file.getMarkers()
-                .findFirst(JavaSourceSet.class)
-                .map(each -> !each.getName().equals("test"))
-                .orElse(true);
-        SourceNeeds source = new SourceNeeds(library, main);
+        SourceNeeds source = new SourceNeeds(library, isMain(file));
         if (file instanceof J.CompilationUnit unit) {
             source.addTypes(unit);
         } else {
             source.addText(SourceText.of(file));
         }
         return source.needs;
+    }
+
+    static boolean isMain(SourceFile file) {
+        return file.getMarkers()
+                .findFirst(JavaSourceSet.class)
+                .map(each -> !each.getName().equals("test"))
+                .orElse(true);
     }
 
     private void addTypes(J.CompilationUnit unit) {
@@ -47,6 +53,7 @@ final class SourceNeeds {
                 // Code that is translated by hand may get annotations, too.
                 if (main) {
                     weave();
+                    addMarks(name);
                 }
             }
             if (name.startsWith("io.github.resilience4j.reactor.") && library == OldLibrary.RESILIENCE4J) {
@@ -61,13 +68,45 @@ final class SourceNeeds {
                     artifacts.add(ModuleNeeds.REACTOR);
                 }
             }
+            if (main && library.isRetried(each)) {
+                addMarks(each);
+            }
         }
+    }
+
+    /** Adds the marks for the types that a text names. */
+    private void addMarks(String text) {
+        if (library == OldLibrary.RESILIENCE4J && BREAKER.matcher(text).find()) {
+            needs.marks.addAll(ModuleNeeds.OF_BREAKERS);
+        }
+        if (library == OldLibrary.SPRING_RETRY && text.contains("org.springframework.retry.annotation.Recover")) {
+            needs.marks.add(ReviewMark.UNRECOVERED);
+        }
+    }
+
+    private void addMarks(JavaType.Method retried) {
+        if (retried.getThrownExceptions().stream().anyMatch(UncheckedHandlers::isAnyException)) {
+            needs.marks.add(ReviewMark.INTERRUPT);
+        }
+        if (sets(retried, "noRetryFor", "exclude") && !sets(retried, "retryFor", "include", "value")) {
+            needs.marks.add(ReviewMark.RETRIED_ERROR);
+        }
+    }
+
+    private boolean sets(JavaType.Method method, String... attributes) {
+        return Stream.of(attributes)
+                .flatMap(each -> MethodDifferences.values(library.annotations(method), each))
+                .findAny()
+                .isPresent();
     }
 
     /** Kotlin and Groovy are translated by hand, so the module gets all that the file may need. */
     private void addText(String source) {
         if (library.isNamedIn(source)) {
             weave();
+            if (main) {
+                addMarks(source);
+            }
             if (PUBLISHER.matcher(source).find()) {
                 artifacts.add(ModuleNeeds.REACTOR);
             }
