@@ -1,7 +1,6 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.config.Configuration;
-import dev.reknit.runtime.config.ReplanAware;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.Event;
@@ -13,6 +12,7 @@ import dev.reknit.runtime.event.OccurrenceListener;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Slf4jListener;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
+import dev.reknit.runtime.internal.ReplanAware;
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.metrics.Metrics;
 import dev.reknit.runtime.time.Clock;
@@ -517,7 +517,9 @@ public final class Environment {
     void replan(Predicate<Target> concerned) {
         GuardedField.configurationChanged();
         List<States.Entry<ReplanAware>> shared = states.all(ReplanAware.class);
-        shared.forEach(each -> each.state().replanning(concerned));
+        Predicate<Object> replaced = each ->
+                each instanceof PlanContext plan && concerned.test(plan.method().configuredAs(plan.bean()));
+        shared.forEach(each -> each.state().replanning(replaced));
         try {
             if (this == SYSTEM) {
                 FastPaths.gates().forEach(each -> each.renew(concerned));

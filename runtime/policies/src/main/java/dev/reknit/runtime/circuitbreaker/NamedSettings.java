@@ -3,10 +3,9 @@ package dev.reknit.runtime.circuitbreaker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.PlanContext;
-import dev.reknit.runtime.config.ReplanAware;
-import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Event.SettingsDiffer;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.ReplanAware;
 import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -67,11 +66,11 @@ final class NamedSettings implements ReplanAware {
 
     /** Forgets the methods that get new plans, since these may have no breaker of this name. */
     @Override
-    public synchronized void replanning(Predicate<Target> concerned) {
+    public synchronized void replanning(Predicate<Object> concerned) {
         replans++;
         uses.values().removeIf(each -> {
             Use use = each.get();
-            return use == null || concerned.test(use.context.method().configuredAs(use.context.bean()));
+            return use == null || concerned.test(use.context);
         });
     }
 
