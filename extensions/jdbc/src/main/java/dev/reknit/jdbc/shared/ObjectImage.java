@@ -151,10 +151,12 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
             committed = new Committed(row, null); // A blank image learns the id of its row.
         }
         locker = by;
+        store.suspendTimer(); // The transaction takes the records when it commits.
     }
 
     void unlocked() {
         locker = null;
+        store.resumeTimer();
     }
 
     /** Takes the pending writes for a commit. The image cannot be used until {@link #committed} is called. */

@@ -48,6 +48,9 @@ public final class InlineStore implements Store {
     private boolean scheduled;
 
     @GuardedBy("this")
+    private boolean isTimerSuspended;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /**
@@ -96,7 +99,9 @@ public final class InlineStore implements Store {
         if (closed) {
             throw new StoreException("The log in " + folder + " is closed.", null);
         }
-        commitLater(settings.delayNanos(Durability.ASYNC));
+        if (!isTimerSuspended) {
+            commitLater(settings.delayNanos(Durability.ASYNC));
+        }
         Batch batch = queued;
         if (batch == null) {
             batch = new Batch(
@@ -106,6 +111,22 @@ public final class InlineStore implements Store {
         appended = batch.add(type, data);
         queued = batch;
         return appended;
+    }
+
+    /**
+     * Starts no timer for further records, because the caller is going to commit them itself. Each timer wakes two
+     * threads.
+     */
+    public synchronized void suspendTimer() {
+        isTimerSuspended = true;
+    }
+
+    /** Ends {@link #suspendTimer}, and starts the timer if records are left. */
+    public synchronized void resumeTimer() {
+        isTimerSuspended = false;
+        if (durable < appended) {
+            commitLater(settings.delayNanos(Durability.ASYNC));
+        }
     }
 
     private synchronized void commitLater(long nanos) {
