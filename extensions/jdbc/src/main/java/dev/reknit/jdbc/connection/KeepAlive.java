@@ -5,6 +5,7 @@ import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,20 @@ import org.jspecify.annotations.Nullable;
  * snapshot and work after a failed statement, so one that comes late is harmless. Thread-safe.
  */
 public final class KeepAlive {
+    private static final String DRIVER = "org.postgresql.PGConnection";
+
+    /** The driver's interface, if the loader of a connection's class has it. */
+    private static final ClassValue<Optional<Class<?>>> DRIVERS = new ClassValue<>() {
+        @Override
+        protected Optional<Class<?>> computeValue(Class<?> connection) {
+            try {
+                return Optional.of(Class.forName(DRIVER, false, connection.getClassLoader()));
+            } catch (ClassNotFoundException hidden) {
+                return Optional.empty();
+            }
+        }
+    };
+
     private final Connection physical;
     private final Scheduler scheduler;
     private final long pauseNanos;
@@ -34,7 +49,7 @@ public final class KeepAlive {
      */
     public static @Nullable KeepAlive start(Connection handle, Scheduler scheduler, long idleMillis) {
         try {
-            Class<?> driver = Class.forName("org.postgresql.PGConnection", false, loaderOf(handle));
+            Class<?> driver = driverOf(handle.unwrap(Connection.class).getClass());
             if (!(handle.unwrap(driver) instanceof Connection physical)) {
                 return null;
             }
@@ -46,9 +61,13 @@ public final class KeepAlive {
         }
     }
 
-    private static @Nullable ClassLoader loaderOf(Connection handle) throws SQLException {
-        ClassLoader ofDriver = handle.unwrap(Connection.class).getClass().getClassLoader();
-        return ofDriver != null ? ofDriver : Thread.currentThread().getContextClassLoader();
+    private static Class<?> driverOf(Class<?> connection) throws ClassNotFoundException {
+        ClassLoader loader = connection.getClassLoader();
+        if (loader == null) {
+            return Class.forName(DRIVER, false, Thread.currentThread().getContextClassLoader());
+        }
+        Optional<Class<?>> known = DRIVERS.get(connection);
+        return known.isPresent() ? known.get() : Class.forName(DRIVER, false, loader);
     }
 
     private void schedule() {

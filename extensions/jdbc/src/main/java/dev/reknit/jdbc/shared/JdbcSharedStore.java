@@ -42,6 +42,7 @@ public final class JdbcSharedStore implements VersionedStore {
     private final ProcessLease lease;
     private final ObjectRows rows;
     private final long leaseMillis;
+    private final LockStatements lockStatements;
     private volatile ApplicationTransactions application = unit -> null;
 
     /** The objects that this process owns; empty while one is being acquired. */
@@ -68,6 +69,7 @@ public final class JdbcSharedStore implements VersionedStore {
         this.rows = new ObjectRows(database, lease.name());
         this.confirmedTerm = lease.term();
         this.leaseMillis = leaseMillis;
+        this.lockStatements = new LockStatements(database, new IdleLimit(leaseMillis));
     }
 
     /**
@@ -193,6 +195,10 @@ public final class JdbcSharedStore implements VersionedStore {
 
     OutboxRows outboxes() {
         return new OutboxRows(database, lease.name());
+    }
+
+    LockStatements lockStatements() {
+        return lockStatements;
     }
 
     long leaseMillis() {

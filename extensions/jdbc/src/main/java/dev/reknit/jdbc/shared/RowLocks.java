@@ -6,13 +6,13 @@ import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.connection.KeepAlive;
 import dev.reknit.jdbc.connection.OpenTransaction;
 import dev.reknit.jdbc.folder.ObjectName;
-import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.PreparedTransactions;
 import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.jdbc.sql.SqlTexts;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import java.io.IOException;
 import java.sql.Connection;
@@ -190,7 +190,7 @@ final class RowLocks implements AutoCloseable {
                         connection,
                         outer.qualify(
                                 database.dialect() == Dialect.MYSQL
-                                        ? sqlById(wait.id)
+                                        ? LockStatements.byId(wait.id)
                                         : sql(wait.rows, keepAlive != null, millis)),
                         wait,
                         millis,
@@ -212,8 +212,10 @@ final class RowLocks implements AutoCloseable {
         boolean begins = !own.isOpen();
         lost |= begins && count > 0;
         long millis = count == 0 ? Math.min(ATTEMPT_MILLIS, wait.leftMillis()) : wait.leftMillis();
-        String sql = (begins && database.dialect() == Dialect.POSTGRESQL ? OpenTransaction.READ_COMMITTED + "; " : "")
-                + (wait.inserts ? insert() : sql(wait.rows, true, millis));
+        String locking = wait.inserts ? store.lockStatements().insert() : sql(wait.rows, true, millis);
+        String sql = begins && database.dialect() == Dialect.POSTGRESQL
+                ? SqlTexts.joined(List.of(OpenTransaction.READ_COMMITTED, locking))
+                : locking;
         return own.run(
                 begins, millis + ATTEMPT_MILLIS, (connection, again) -> select(connection, sql, wait, millis, null));
     }
@@ -223,48 +225,21 @@ final class RowLocks implements AutoCloseable {
      * snapshot of the locking statement lacks the commits that it has waited for.
      */
     private String sql(List<Wanted> rows, boolean isKeptAlive, long waitMillis) {
-        long idleMillis = isKeptAlive ? idle.millis() : Math.max(store.leaseMillis(), database.timeoutMillis());
-        int size = rows.size();
-        String shared = " from reknit_object where name in (?" + ", ?".repeat(size - 1) + ") and owner = '"
-                + ObjectRows.EVERYBODY + "'";
-        StringBuilder sql = new StringBuilder("select id, version, since, outbox")
-                .append(shared)
-                .append(" and ")
-                .append(database.dialect().lockingFor(idleMillis, isKeptAlive))
-                .append(" is not null");
-        if (size > 1) {
-            sql.append(" and (select count(*)").append(shared).append(") = ").append(size);
-            sql.append(" order by array_position(array[?")
-                    .append(", ?".repeat(size - 1))
-                    .append("], name)");
-        }
-        sql.append(" for update");
-        if (database.dialect() == Dialect.H2) {
-            sql.append(" wait ").append(Math.min(waitMillis, Integer.MAX_VALUE) / 1e3);
-        }
-        if (isKeptAlive && database.dialect() == Dialect.POSTGRESQL) {
-            sql = new StringBuilder(idle.deductingWait(sql.toString()));
-        }
+        List<String> all = new ArrayList<>(rows.size() + 1);
+        all.add(store.lockStatements().byName(rows.size(), isKeptAlive, waitMillis));
         for (Wanted each : rows) {
             if (each.changes != null) {
-                sql.append("; ").append(each.changes.sql());
+                all.add(each.changes.sql());
             }
         }
-        return sql.toString();
-    }
-
-    /**
-     * Returns the locking statement for the application's transaction in MySQL. At repeatable read, MariaDB locks an
-     * entry of the index of names together with the gap before it, so no object could be created in that gap. A lock by
-     * the primary key covers only the row.
-     */
-    private static String sqlById(long id) {
-        return "select id, version, since, outbox from reknit_object force index (primary) where id = " + id
-                + " and name = ? and owner = '" + ObjectRows.EVERYBODY + "' for update";
+        return SqlTexts.joined(all);
     }
 
     private static Object[] parameters(Wait wait, @Nullable Rider rider) {
-        List<byte[]> names = wait.rows.stream().map(each -> each.name.bytes()).toList();
+        List<byte[]> names = new ArrayList<>(wait.rows.size());
+        for (Wanted each : wait.rows) {
+            names.add(each.name.bytes());
+        }
         if (wait.inserts) {
             return new Object[] {wait.rows.get(0).name.ofLease(), names.get(0), names.get(0)};
         }
@@ -284,17 +259,9 @@ final class RowLocks implements AutoCloseable {
         return all.toArray();
     }
 
-    private String insert() {
-        return "with lease as (insert into reknit_lease (name, token, holder, process, expires) select ?, 1, '', '', "
-                + Leases.FENCED + " where " + database.dialect().lockingFor(idle.millis(), true) + " is not null"
-                + " and not exists (select 1 from reknit_object where name = ?) on conflict do nothing returning id)"
-                + " insert into reknit_object (id, name, version, owner, movable, outbox) select id, ?, 0, '"
-                + ObjectRows.EVERYBODY + "', false, false from lease returning id, version, since, outbox";
-    }
-
     private List<Locked> select(Connection connection, String sql, Wait wait, long waitMillis, @Nullable Rider rider)
             throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(rider == null ? sql : sql + "; " + rider.sql())) {
+        try (PreparedStatement select = connection.prepareStatement(rider == null ? sql : rider.after(sql))) {
             if (database.dialect() != Dialect.H2) {
                 select.setQueryTimeout((int) Math.min(Integer.MAX_VALUE / 1_000, (waitMillis + 999) / 1_000));
             }

@@ -48,6 +48,11 @@ final class RowTransaction implements VersionedStore.Transaction {
 
     private static final String SELECT_VERSION = "select id, version, since from reknit_object where id = ?";
 
+    private static final String SET_VERSION = "update reknit_object set version = ?, since = ?, outbox = ";
+    private static final String IF_UNCHANGED = " where id = ? and version = ? and since = ?";
+    private static final String UPDATE = SET_VERSION + "outbox" + IF_UNCHANGED;
+    private static final String UPDATE_UNLISTED = SET_VERSION + "false" + IF_UNCHANGED;
+
     private static final String LOST_LOCKS = "the transaction has lost its row locks, as by a rollback to a savepoint,"
             + " and another call has changed an object. Retry the transaction";
 
@@ -115,14 +120,19 @@ final class RowTransaction implements VersionedStore.Transaction {
 
     @Override
     public boolean reserve(List<Subject> objects, List<Image> known, long limitNanos) {
-        List<Request> requests = new ArrayList<>(objects.size());
-        for (int i = 0; i < objects.size(); i++) {
-            requests.add(new Request(objects.get(i), (ObjectImage) known.get(i)));
-        }
-        if (database.dialect() != Dialect.POSTGRESQL || requests.stream().anyMatch(each -> each.earlier.isBlank())) {
+        if (database.dialect() != Dialect.POSTGRESQL) {
             return false;
         }
-        List<RowLocks.Wanted> wanted = requests.stream().map(Request::wanted).toList();
+        List<Request> requests = new ArrayList<>(objects.size());
+        List<RowLocks.Wanted> wanted = new ArrayList<>(objects.size());
+        for (int i = 0; i < objects.size(); i++) {
+            Request request = new Request(objects.get(i), (ObjectImage) known.get(i));
+            if (request.earlier.isBlank()) {
+                return false;
+            }
+            requests.add(request);
+            wanted.add(request.wanted());
+        }
         List<RowLocks.Locked> rows = store.call(
                 () -> "lock " + wanted.get(0).name().text(),
                 () -> locks.lockAll(wanted, TimeUnit.NANOSECONDS.toMillis(limitNanos)));
@@ -387,8 +397,9 @@ final class RowTransaction implements VersionedStore.Transaction {
         try {
             int[] counts = outer.run(connection ->
                     statements().with(outer.withWrites()).run(connection, database.dialect(), outer::qualify));
-            for (int i = 0; i < entries.stream().filter(this::updatesRow).count(); i++) {
-                if (counts[i] != 1) {
+            int next = 0;
+            for (Entry each : entries) {
+                if (updatesRow(each) && counts[next++] != 1) {
                     throw lostLocks(null);
                 }
             }
@@ -450,7 +461,7 @@ final class RowTransaction implements VersionedStore.Transaction {
     }
 
     private void commitOwn() {
-        SQLException failure = new SQLException("the connection was lost during the call", "08006");
+        SQLException failure = null;
         boolean mayHaveCommitted = false;
         boolean writes = attempt != null || entries.stream().anyMatch(each -> updatesRow(each) || relists(each));
         if (locks.areHeld()) {
@@ -468,7 +479,9 @@ final class RowTransaction implements VersionedStore.Transaction {
         }
         if (writes || entries.size() > 1) { // The reads of several objects were consistent only if none has changed.
             locks.own().rollBack();
-            repeat(failure, mayHaveCommitted);
+            repeat(
+                    failure != null ? failure : new SQLException("the connection was lost during the call", "08006"),
+                    mayHaveCommitted);
         }
     }
 
@@ -619,9 +632,7 @@ final class RowTransaction implements VersionedStore.Transaction {
             ObjectImage.Commit commit = each.commit();
             if (updatesRow(each)) {
                 batch.add(
-                        "update reknit_object set version = ?, since = ?, outbox = "
-                                + (each.isUnlisted ? "false" : "outbox")
-                                + " where id = ? and version = ? and since = ?",
+                        each.isUnlisted ? UPDATE_UNLISTED : UPDATE,
                         commit.to().number(),
                         commit.to().stamp(),
                         commit.from().id(),

@@ -42,11 +42,11 @@ public final class Batch implements Updates {
         for (int from = 0; from < counts.length; from += step) {
             int to = Math.min(counts.length, from + step);
             Rider last = to == counts.length ? rider : null;
-            String sql = rewrite.apply(String.join("; ", statements.subList(from, to)));
+            String sql = rewrite.apply(SqlTexts.joined(statements.subList(from, to)));
             List<Object> values = new ArrayList<>();
             parameters.subList(from, to).forEach(values::addAll);
             if (last != null) {
-                sql += "; " + last.sql();
+                sql = last.after(sql);
                 values.addAll(last.parameters());
             }
             try (PreparedStatement statement = connection.prepareStatement(sql)) {

@@ -12,6 +12,11 @@ import java.util.function.Consumer;
  * @param result receives the value once all statements have succeeded
  */
 public record Rider(String sql, List<Object> parameters, Consumer<String> result) {
+    /** Returns the given statements, followed by this query. */
+    public String after(String statements) {
+        return SqlTexts.joined(List.of(statements, sql));
+    }
+
     /** Passes on the value, which is the next result of a statement. */
     public void read(Statement statement) throws SQLException {
         statement.getMoreResults();

@@ -7,6 +7,7 @@ import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
+import dev.reknit.jdbc.sql.SqlTexts;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.store.StoreException;
@@ -42,6 +43,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     private final JdbcSharedStore store;
     private final Database database;
     private final String schema;
+    private final SqlTexts<String> qualified = new SqlTexts<>(this::qualify);
 
     /** The databases that contain the store, by URL and user. */
     private final Set<String> reaching = ConcurrentHashMap.newKeySet();
@@ -207,7 +209,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
 
         @Override
         public String qualify(String sql) {
-            return SharedStoreTransactions.this.qualify(sql);
+            return qualified.get(sql);
         }
 
         @Override
