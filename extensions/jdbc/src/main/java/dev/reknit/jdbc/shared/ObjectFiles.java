@@ -3,6 +3,7 @@ package dev.reknit.jdbc.shared;
 import dev.reknit.jdbc.folder.FileRow;
 import dev.reknit.jdbc.folder.Pieces;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -123,7 +124,11 @@ final class ObjectFiles {
 
     /** Returns the files from a number on. */
     List<FileRow> rowsFrom(long file) {
-        return files.tailMap(file).values().stream().map(StoredFile::row).toList();
+        List<FileRow> rows = new ArrayList<>();
+        for (StoredFile each : files.tailMap(file).values()) {
+            rows.add(each.row);
+        }
+        return rows;
     }
 
     /** Returns the highest number of a file; 0 if there is none. */
@@ -197,6 +202,9 @@ final class ObjectFiles {
             if ((common == null ? 0 : common.sum) != before.sum()) {
                 return false;
             }
+        }
+        if (files.size() == earlier.files.size()) {
+            return true;
         }
         List<FileRow> added = rowsFrom(earlier.lastFile() + 1);
         return files.size() == earlier.files.size() + added.size()

@@ -217,13 +217,9 @@ public final class ObjectFolder implements RemoteFolder {
             this.written = size;
         }
 
-        FileRow row() {
-            return new FileRow(number, name, size);
-        }
-
         void saveRow() {
-            FileRow row = row();
-            if (!row.equals(saved)) {
+            if (saved == null || saved.size() != size || !saved.name().equals(name)) {
+                FileRow row = new FileRow(number, name, size);
                 buffered.add(new FolderRows.SavedFile(row, saved == null));
                 saved = row;
             }

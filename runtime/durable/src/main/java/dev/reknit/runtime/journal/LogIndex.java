@@ -38,6 +38,10 @@ public final class LogIndex implements RecordReader {
     @GuardedBy("this")
     private @Nullable NavigableSet<Named> sorted;
 
+    /** The name that was interned last. Interning is a native call, and most declarations repeat the name. */
+    @GuardedBy("this")
+    private String lastName = "";
+
     /** The positions of the tombstones that are not yet in a pack. */
     private final Map<Named, Long> removed = new ConcurrentHashMap<>();
 
@@ -119,7 +123,8 @@ public final class LogIndex implements RecordReader {
 
     /** Assigns a name and key to the object with the given number, and returns the object. */
     public synchronized LoggedObject name(long number, String name, @Nullable String key) {
-        Named named = new Named(name.intern(), key);
+        lastName = name.equals(lastName) ? lastName : name.intern();
+        Named named = new Named(lastName, key);
         LoggedObject object = object(number);
         if (!named.equals(object.named())) {
             object.named(named);

@@ -76,16 +76,14 @@ final class GrowingSegments {
             throw new IOException("the end of the log is not known");
         }
         readOn(lastHeader, last.file(), last.end(), last.offsets(), reader);
-        for (long first : Segments.in(folder)) {
-            if (first > firsts.last()) {
-                firsts.add(first);
-                DataFile file = folder.open(Segments.name(first));
-                FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first);
-                if (header == null || header.id() != id || first != written + 1) {
-                    throw new IOException(Segments.name(first) + " does not continue the log");
-                }
-                readOn(header, file, FileHeader.BYTES, new SegmentOffsets(first), reader);
+        for (long first : Segments.after(folder, firsts.last())) {
+            firsts.add(first);
+            DataFile file = folder.open(Segments.name(first));
+            FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first);
+            if (header == null || header.id() != id || first != written + 1) {
+                throw new IOException(Segments.name(first) + " does not continue the log");
             }
+            readOn(header, file, FileHeader.BYTES, new SegmentOffsets(first), reader);
         }
     }
 

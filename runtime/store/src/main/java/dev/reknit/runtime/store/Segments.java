@@ -33,11 +33,20 @@ final class Segments {
         return numbers(folder, SUFFIX);
     }
 
+    /** As {@link #in}, for the segments after a given one. */
+    static List<Long> after(Folder folder, long first) throws IOException {
+        return numbers(folder, SUFFIX, name(first));
+    }
+
     /** Returns the numbers in the file names with a suffix, in ascending order. Other names are ignored. */
     static List<Long> numbers(Folder folder, String suffix) throws IOException {
+        return numbers(folder, suffix, "");
+    }
+
+    private static List<Long> numbers(Folder folder, String suffix, String afterName) throws IOException {
         List<Long> numbers = new ArrayList<>();
         for (String each : folder.list()) {
-            if (isNumbered(each, suffix)) {
+            if (each.compareTo(afterName) > 0 && isNumbered(each, suffix)) {
                 numbers.add(Long.parseLong(each.substring(0, DIGITS)));
             }
         }

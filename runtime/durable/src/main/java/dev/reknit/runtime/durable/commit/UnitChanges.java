@@ -119,13 +119,15 @@ public final class UnitChanges implements ChangedObjects {
      * other object.
      */
     private boolean canCommitWithOthers(CallJournal journal) {
-        return !journal.object().store().isOfOneObject()
-                || locked.stream()
-                        .map(CallJournal::object)
-                        .allMatch(each -> each.isMovable()
-                                && each.type()
-                                        .store()
-                                        .equals(journal.object().type().store()));
+        if (journal.object().store().isOfOneObject()) {
+            String store = journal.object().type().store();
+            for (CallJournal each : locked) {
+                if (!each.object().isMovable() || !each.object().type().store().equals(store)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /**
