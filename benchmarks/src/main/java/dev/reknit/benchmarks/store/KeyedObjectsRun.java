@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -110,6 +111,7 @@ public final class KeyedObjectsRun {
         for (int i = 0; i < carts; i++) {
             Checkpoints.get(Cart.class, "user" + i).create();
         }
+        StringBuilder table = new StringBuilder("\n| requests per second | Reknit | SQLite |\n|---|--:|--:|\n");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + Path.of(arguments[0], "carts.db"))) {
             Rows rows = new Rows(connection, carts);
             Consumer<String> request = user -> Checkpoints.get(Cart.class, user).add();
@@ -124,14 +126,18 @@ public final class KeyedObjectsRun {
                     reknit[round] = rate(threads, carts, request);
                     sqlite[round] = rate(threads, carts, rows::add);
                 }
-                Arrays.sort(reknit);
-                Arrays.sort(sqlite);
-                System.out.printf(
-                        "%d threads, requests per second: Reknit %s, SQLite %s%n",
-                        threads, Arrays.toString(reknit), Arrays.toString(sqlite));
+                table.append("| %d %s | %s | %s |%n"
+                        .formatted(threads, threads == 1 ? "thread" : "threads", cell(reknit), cell(sqlite)));
             }
         }
+        System.out.println(table);
         reopen(folder);
+    }
+
+    /** Formats the median and the range. */
+    private static String cell(long[] rates) {
+        Arrays.sort(rates);
+        return String.format(Locale.ROOT, "%,d (%,d to %,d)", rates[ROUNDS / 2], rates[0], rates[ROUNDS - 1]);
     }
 
     /** Runs turns until the JIT has settled, and returns their number. */
@@ -152,14 +158,21 @@ public final class KeyedObjectsRun {
         long start = System.nanoTime();
         Checkpoints.get(Cart.class, "user0").add();
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-        System.gc();
-        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long heap = heapBytes();
         try (Stream<Path> files = Files.list(folder)) {
             long[] sizes = files.mapToLong(each -> each.toFile().length()).toArray();
             System.out.printf(
                     "opened in %d ms; whole heap: %d MiB; %d files, %d MiB%n",
                     millis, heap >> 20, sizes.length, Arrays.stream(sizes).sum() >> 20);
         }
+        // The heap depends on when the last compaction has run, since the index holds the carts changed after it.
+        long unused = Checkpoints.compact("default");
+        System.out.printf("whole heap after a compaction: %d MiB%n", heapBytes() >> 20);
+    }
+
+    private static long heapBytes() {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
     private static long rate(int threads, int carts, Consumer<String> request)
