@@ -62,7 +62,9 @@ class InlineStoreTimerTest {
 
         @Override
         public void sync() {
-            synced.countDown();
+            if (!list().isEmpty()) { // Opening syncs the empty folder.
+                synced.countDown();
+            }
         }
 
         @Override
