@@ -345,6 +345,7 @@ public final class RunsCommand implements Callable<Integer> {
     /** Shows a run, and returns whether it is blocked. */
     private boolean show(Report report, List<RunReader.Unread> unread, PrintWriter out) {
         Run run = report.summary().run();
+        String published = Operations.published(report);
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("run", fields(report.summary()));
@@ -352,11 +353,17 @@ public final class RunsCommand implements Callable<Integer> {
                     "records",
                     report.records().stream().map(RunsCommand::fields).toList());
             all.put("unread", unread);
+            if (published != null) {
+                all.put("published", published);
+            }
             out.println(Json.of(all));
         } else {
             String detail = detail(report.summary());
             out.println(RunTexts.label(run.name(), run.key()) + ", version " + run.version() + ", " + word(run.state())
                     + (detail.isEmpty() ? "" : ": " + detail));
+            if (published != null) {
+                out.println("Published: " + Texts.plain(published));
+            }
             printRecords(report.records(), out);
             printUnread(unread, out);
         }
@@ -369,11 +376,12 @@ public final class RunsCommand implements Callable<Integer> {
         String trace = "";
         for (Detail record : records) {
             Entry each = record.entry();
-            String exception = each.error() + (record.message().isEmpty() ? "" : ": " + record.message());
+            boolean isNote = each.kind().equals("PATCH");
+            String exception = each.error() + (isNote || record.message().isEmpty() ? "" : ": " + record.message());
             table.add(
                     time(each.time()),
                     word(each.kind()),
-                    each.position() < 0 ? "undo " + -each.position() : count(each.position()),
+                    each.position() < 0 && !isNote ? "undo " + -each.position() : count(Math.max(0, each.position())),
                     Texts.cut(Texts.plain(each.name()), NAME_COLUMNS),
                     count(each.attempt()),
                     Texts.cut(Texts.plain(exception), REASON_COLUMNS));

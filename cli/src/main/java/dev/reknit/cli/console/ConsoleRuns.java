@@ -34,6 +34,7 @@ final class ConsoleRuns {
             List<RunReader.Unread> unread = runs.unread(query.text("name"), query.text("key"));
             return page.verbatim("run", row(report.summary()))
                     .with("actions", actions(report))
+                    .with("published", Operations.published(report))
                     .with("omitted", omitted)
                     .with("unreadCount", unread.size())
                     .with("unread", unread.stream().limit(PAGE).toList())

@@ -110,16 +110,18 @@ function listing({runs, hasMore}, selection, isLaterPage, action) {
 }
 
 /** A record has one time, so its bar spans the interval since the previous record, including any wait. */
-function timeline({run, records, omitted, actions, unread, unreadCount}, action) {
+function timeline({run, records, omitted, actions, unread, unreadCount, published}, action) {
   const rows = records.map((each, index) =>
     ({...each, ...each.entry, from: (records[index - 1] ?? each).entry.time}));
   const share = millis => `${100 * Math.max(0, millis) / Math.max(1, rows.at(-1).time - rows[0].time)}%`;
-  const step = each => each.kind === 'BLOCK' ? '' : each.position < 0 ? `${each.name} (undo)` : each.name;
+  const isUndo = each => each.position < 0 && each.kind !== 'PATCH';
+  const step = each => each.kind === 'BLOCK' ? '' : isUndo(each) ? `${each.name} (undo)` : each.name;
   const traces = rows
     .filter((each, index) => each.trace && rows.findIndex(other => other.trace === each.trace) === index)
     .slice(-MAX_TRACES);
   return [
     note(stateBadge(run), ` ${run.detail} · version ${run.version}`),
+    published && note(`Published: ${published}`),
     omitted > 0 && note(`${number(omitted)} earlier records are not shown. `, action('show')),
     table(rows, {
       'Time': each => when(each.time),

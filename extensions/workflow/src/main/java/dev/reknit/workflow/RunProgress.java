@@ -33,7 +33,7 @@ public record RunProgress(
         EXECUTING,
         /** The run is in {@link Workflows#sleep}. */
         SLEEPING,
-        /** The run waits for a message. */
+        /** The run waits for a message or, if the name is empty, for a child. */
         RECEIVING,
         /** An attempt of a step has failed, and another follows. */
         RETRYING,

@@ -1,6 +1,7 @@
 package dev.reknit.workflow;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A handle of one run. Each method reads the store. Thread-safe. */
@@ -20,6 +21,16 @@ public interface WorkflowRun {
     /** Returns where the run is. Reads its whole history. */
     default RunProgress progress() {
         throw new UnsupportedOperationException("progress");
+    }
+
+    /**
+     * Returns the value that the run has last passed to {@link Workflows#publish}, also after its end; empty if there
+     * is none. Reads its whole history.
+     *
+     * @throws WorkflowException if the value has another type
+     */
+    default <T> Optional<T> published(Class<T> type) {
+        throw new UnsupportedOperationException("published");
     }
 
     /**

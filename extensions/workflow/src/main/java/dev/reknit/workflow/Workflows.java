@@ -1,10 +1,14 @@
 package dev.reknit.workflow;
 
+import dev.reknit.workflow.internal.BodyCalls;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Registration;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 
 /** Serves, starts and finds runs of {@link dev.reknit.Workflow} methods, and sends messages to them. Thread-safe. */
 public final class Workflows {
@@ -42,6 +46,62 @@ public final class Workflows {
      */
     public static WorkflowRun start(Call call) {
         return Engines.start(call);
+    }
+
+    /**
+     * Starts a child run from a workflow's body, exactly once. It executes in the background, beside its parent. If the
+     * parent fails or is cancelled, its unfinished children are cancelled.
+     *
+     * <pre>{@code
+     * var flight = Workflows.startChild(() -> bookFlight(trip));
+     * var hotel = Workflows.startChild(() -> bookHotel(trip));
+     * return flight.await() + hotel.await();
+     * }</pre>
+     *
+     * @param call of one workflow method of the same store. A key that is in use blocks the parent
+     */
+    public static <T extends @Nullable Object> ChildRun<T> startChild(Callable<T> call) {
+        return BodyCalls.startChild(call);
+    }
+
+    /** Like {@link #startChild(Callable)}, for a workflow without a result. */
+    public static ChildRun<@Nullable Void> startChild(Call call) {
+        return BodyCalls.<@Nullable Void>startChild(() -> {
+            call.run();
+            return null;
+        });
+    }
+
+    /**
+     * Waits in a workflow's body until one of some children has ended, with a result or not. The others go on.
+     *
+     * @return the child that has ended first, whose {@link ChildRun#await} no longer waits; empty after the timeout
+     */
+    public static <C extends ChildRun<?>> Optional<C> awaitFirst(Collection<C> children, Duration timeout) {
+        return BodyCalls.awaitFirst(children, timeout);
+    }
+
+    /**
+     * Records a value in a workflow's body, which {@link WorkflowRun#published} returns until the next one. Operators
+     * see its {@code toString()}.
+     *
+     * @param value of any type that a step can return
+     */
+    public static void publish(Object value) {
+        BodyCalls.publish(value);
+    }
+
+    /**
+     * Leaves a workflow's body, and continues its run with other arguments and a fresh history. The run keeps its key,
+     * its unread messages and its published value, and its callers go on waiting. Its steps so far are no longer
+     * compensated, and its children go on alone.
+     *
+     * @param call of the same workflow, in any version, with the same key
+     * @return never; the type only allows {@code return Workflows.continueWith(...)}
+     */
+    @SuppressWarnings("TypeParameterUnusedInFormals") // Nothing is returned.
+    public static <T> T continueWith(Call call) {
+        throw BodyCalls.continueWith(call);
     }
 
     /** Waits in a workflow's body. The due time survives restarts. */

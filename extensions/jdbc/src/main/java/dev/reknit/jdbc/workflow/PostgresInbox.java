@@ -55,7 +55,7 @@ final class PostgresInbox implements RunStore.Inbox {
         return exists;
     }
 
-    private void createTable() {
+    void createTable() {
         if (!exists) {
             runs.call("store messages", (connection, again) -> {
                 database.require(connection, Table.MESSAGE);
@@ -135,6 +135,16 @@ final class PostgresInbox implements RunStore.Inbox {
                 .orElse(null);
     }
 
+    /** Keeps only the ids of some messages, until a time. */
+    void retire(Set<UUID> ids, long expires) {
+        String sql = "update reknit_message set name = name || ?, topic = ?, expires = ?, fresh = false, key_id = '',"
+                + " payload = '' where store = ? and id = any (array(select unnest(?)::uuid))";
+        Object[] parameters = {
+            Message.RETIRED, Message.INTERNAL, expires, store, ids.stream().map(UUID::toString).toArray(String[]::new)
+        };
+        runs.call("retire messages", (connection, again) -> Sql.update(connection, sql, parameters));
+    }
+
     @Override
     public List<Message> list(String name, String key) {
         String sql =
@@ -202,7 +212,7 @@ final class PostgresInbox implements RunStore.Inbox {
         for (Deleted each : runs.call(action, (connection, again) -> Sql.list(connection, sql, deleted, parameters))) {
             if (each.workflow == null) {
                 total = each.count;
-            } else if (each.count > 0) {
+            } else if (each.count > 0 && !each.topic.equals(Message.INTERNAL)) {
                 database.environment()
                         .publish(WorkflowCode.WORKFLOW_MESSAGE_EXPIRED.with(
                                 each.workflow, each.key, each.topic, each.count));

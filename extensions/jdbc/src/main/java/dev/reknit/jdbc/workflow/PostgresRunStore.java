@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * expires. A claim raises the epoch, and each write of an owner checks the epoch under the row's lock, so safety needs
  * no clock.
  *
- * <p>Each write is one statement, so it takes one round trip and leaves no lock that a paused process could keep. A
+ * <p>Each write is one statement, so it takes one round trip and leaves no lock that a paused process could keep. Only
+ * {@link #together} needs a transaction, which the server ends if its process pauses. A
  * claim whose answer is lost would leave runs with an owner that does not know about them. So each claim marks its runs
  * with a ticket, by which later claims find them again. Thread-safe.
  */
@@ -73,6 +74,10 @@ public final class PostgresRunStore implements RunStore {
     private final AtomicLong polls = new AtomicLong();
     private final Map<String, String> marks = new ConcurrentHashMap<>();
     private volatile LongSupplier ahead = () -> 0;
+
+    /** The connection of the transaction that this thread has begun in {@link #together}. */
+    @SuppressWarnings("ThreadLocalUsage") // It belongs to this store's database, and is removed after each use.
+    private final ThreadLocal<@Nullable Connection> joined = new ThreadLocal<>();
 
     /**
      * Maps the ticket (id) of each statement whose outcome is unknown to the value of {@link #polls} when it failed.
@@ -249,6 +254,41 @@ public final class PostgresRunStore implements RunStore {
                         || (again && isReleased(connection, run.id(), run.epoch(), state)))) {
             throw new FencedException(run);
         }
+    }
+
+    @Override
+    public void together(Runnable writes) {
+        inbox.createTable();
+        try {
+            database.transact((connection, again) -> {
+                Sql.execute(connection, "select " + Dialect.POSTGRESQL.locking());
+                joined.set(connection);
+                try {
+                    writes.run();
+                    return true;
+                } catch (RuntimeException | Error failure) {
+                    if (failure.getCause() instanceof SQLException ofStatement) {
+                        throw ofStatement; // The database decides whether to try again.
+                    }
+                    connection.rollback();
+                    throw failure;
+                } finally {
+                    joined.remove();
+                }
+            });
+        } catch (IOException e) {
+            throw failed("change runs", e);
+        }
+    }
+
+    @Override
+    public void truncate(StoredRun run, int version, int records, Set<UUID> retired) {
+        String sql = "with r as (update reknit_run set version = ?" + OWNED + " returning id),"
+                + " s as (delete from reknit_step where run = (select id from r) and number >= ?) select count(*) from r";
+        if (call("continue a run", (connection, again) -> Sql.number(connection, sql, version, run.id(), run.epoch(), records)) == 0) {
+            throw new FencedException(run);
+        }
+        inbox.retire(retired, now() + run.keep());
     }
 
     private static boolean isReleased(Connection connection, UUID id, long epoch, RunState state) throws SQLException {
@@ -480,7 +520,9 @@ public final class PostgresRunStore implements RunStore {
     /** Returns the clauses that delete the runs {@code r}, their records, and their messages {@code m}. */
     private static String deletion(String condition, boolean withMessages) {
         String messages =
-                ", m as (delete from reknit_message m using r where (m.name, m.key, m.store) = (r.name, r.key, r.store)"
+                ", m as (delete from reknit_message m using (select id, name, key, store from r union all"
+                        + " select id, name || '" + Message.RETIRED + "', key, store from r) r"
+                        + " where (m.name, m.key, m.store) = (r.name, r.key, r.store)"
                         + " returning r.id as run, m.name, m.key, m.topic)";
         return "with r as (delete from reknit_run where id = any (array(select id from reknit_run"
                 + " where store = ? and " + ENDED + " and " + condition + "))" + DURABLY
@@ -516,14 +558,15 @@ public final class PostgresRunStore implements RunStore {
     }
 
     <T> T call(String action, Database.Work<T> work) {
+        Connection connection = joined.get();
         try {
-            return database.execute(work);
-        } catch (IOException e) {
+            return connection == null ? database.execute(work) : work.run(connection, false);
+        } catch (IOException | SQLException e) {
             throw failed(action, e);
         }
     }
 
-    private StoreException failed(String action, IOException cause) {
+    private StoreException failed(String action, Exception cause) {
         return new StoreException("Cannot " + action + " in " + database + ": " + cause.getMessage() + ".", cause);
     }
 

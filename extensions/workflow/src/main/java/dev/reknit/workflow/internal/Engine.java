@@ -297,7 +297,14 @@ final class Engine {
         workers.keySet().forEach(this::wake);
     }
 
-    void messageSent(String workflow) {
+    void messageSent(String workflow, String key) {
+        for (Served version : served.values()) {
+            if (version.operation.name().equals(workflow)) {
+                version.executions.stream()
+                        .filter(each -> each.run.key().equals(key))
+                        .forEach(each -> each.waits.noteMessage());
+            }
+        }
         upkeepWakeups.release();
         wake(workflow);
     }
@@ -349,6 +356,16 @@ final class Engine {
     void sleep(long millis) throws InterruptedException {
         long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
         environment.clock().sleep(environment.clock() == SystemTime.INSTANCE ? Math.min(nanos, POLL_NANOS) : nanos);
+    }
+
+    /** Like {@link #sleep(long)}, but a signal ends the sleep in real time. Returns whether there was a signal. */
+    boolean sleep(long millis, Semaphore signals) throws InterruptedException {
+        if (environment.clock() != SystemTime.INSTANCE) {
+            sleep(millis);
+            return signals.drainPermits() > 0;
+        }
+        long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(millis), POLL_NANOS);
+        return signals.drainPermits() > 0 || signals.tryAcquire(nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Returns a latch that opens when an execution of the run ends in this process. */

@@ -187,8 +187,7 @@ public final class Engines {
                             + " is called on a receiver that is not served, so its run could not resume. Pass the receiver to Workflows.serve first");
         }
         if (inBody()) {
-            throw new RefusedCallException(
-                    workflow.name() + " is called by the body of a workflow. Use Workflows.start in a step");
+            return DeferredCall.note(served, arguments);
         }
         List<WorkflowRun> started = STARTED.get();
         if (started == null) {
@@ -236,7 +235,7 @@ public final class Engines {
     public static WorkflowRun start(Workflows.Call call) {
         if (inBody()) {
             throw new RefusedCallException(
-                    "Workflows.start is called by the body of a workflow, so each replay would repeat it. Call it in a step");
+                    "Workflows.start is called by the body of a workflow, so each replay would repeat it. Call it in a step, or use Workflows.startChild");
         }
         List<WorkflowRun> outer = STARTED.get();
         List<WorkflowRun> started = new ArrayList<>(1);
@@ -279,7 +278,7 @@ public final class Engines {
         return execution != null && !execution.isLive();
     }
 
-    private static Execution body(String method) {
+    static Execution body(String method) {
         Execution execution = Execution.current();
         if (execution == null) {
             throw new Misuse.Place("Workflows." + method

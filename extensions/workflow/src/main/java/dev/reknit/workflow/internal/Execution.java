@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +42,18 @@ final class Execution {
     final Patches patches;
     final Bugs bugs;
     final MockedSteps mocks;
+    final Operation workflow;
+    final ChildRuns children = new ChildRuns(this);
+    final Continuation continuation = new Continuation(this);
+
+    /** Collects the calls of workflows while a lambda of the body is evaluated for them; otherwise null. */
+    @Nullable
+    List<DeferredCall> deferred;
 
     /** The step whose attempt is executing. */
     volatile RunStore.@Nullable SlowStep step;
 
     private final Served served;
-    private final Operation workflow;
     private final boolean background;
 
     private final ReceivedValues received = new ReceivedValues();
@@ -118,11 +125,13 @@ final class Execution {
                 announce(0, true);
             }
             history = new Replay(start != null ? List.of(start) : stored(() -> engine.store.history(run)));
+            continuation.enter(history);
             checkProgress();
             StoredRecord block = history.lastBlock();
             Optional.ofNullable(history.last()).ifPresent(patches::continueAfter);
             if (block != null && block.position() != 0 && isRetried() && !cancelled) {
                 history = history.followedBy(append(record(block.position(), Kind.RETRY, "", 0, null, EMPTY)));
+                continuation.enter(history);
             }
             return end(body());
         } catch (Halt stop) {
@@ -143,6 +152,7 @@ final class Execution {
         CURRENT.set(this);
         onlyReplays = true;
         history = new Replay(saved);
+        continuation.enter(history);
         try {
             end(body());
             throw new IllegalStateException("a replay has written the end of its run");
@@ -231,11 +241,9 @@ final class Execution {
         if (run.claims() > MAX_CLAIMS) {
             throw block("its process ended " + MAX_CLAIMS + " times without progress", null);
         }
-        long resumptions = Math.min(run.epoch(), history.size());
+        long resumptions = Math.min(run.epoch() - continuation.firstEpoch(), history.size());
         if (resumptions > MAX_RESUMPTIONS && !cancelled) {
-            throw block(
-                    "it was resumed over " + MAX_RESUMPTIONS + " times; let a step start a new run instead of looping",
-                    null);
+            throw block("it was resumed over " + MAX_RESUMPTIONS + " times; let a loop call Workflows.continueWith", null);
         }
         if (resumptions == MAX_RESUMPTIONS / 10) {
             engine.environment.publish(
@@ -244,16 +252,17 @@ final class Execution {
     }
 
     private Outcome body() {
+        StoredRecord first = continuation.start(history);
         Object[] start;
         try {
-            start = workflow.values.decodeArray(history.start().payload(), 0);
+            start = workflow.values.decodeArray(first.payload(), continuation.startOffset());
         } catch (RuntimeException unreadable) {
             throw misfit("its arguments cannot be read", unreadable);
         }
         clock = new BodyClock(engine.store, history, (byte[]) start[0], start.length < Served.START_PARTS);
-        noteReceived(workflow.values, history.start(), 0);
+        noteReceived(workflow.values, first, continuation.startOffset());
         entering = true;
-        clock.enter(0, history.start().time(), run.epoch() <= 1);
+        clock.enter(0, first.time(), run.epoch() <= 1);
         try {
             return new Outcome(workflow.invoke(served.receiver, (Object[]) start[1]), null);
         } catch (Throwable failure) {
@@ -267,6 +276,9 @@ final class Execution {
     }
 
     private @Nullable Outcome end(Outcome outcome) throws Throwable {
+        if (continuation.commitIfRequested()) {
+            return null;
+        }
         Throwable failure = outcome.failure();
         try {
             checkHalt();
@@ -297,7 +309,7 @@ final class Execution {
             finish(RunState.DONE, "", null, encodeResult(outcome.value()));
             return outcome;
         }
-        if (!undos.isEmpty()) {
+        if (!undos.isEmpty() || children.hasUnfinished()) {
             recordClock();
             undoing = true;
             if (replay(0, "the compensation", null) == null) {
@@ -323,6 +335,7 @@ final class Execution {
 
     private void compensate() throws Throwable {
         undoing = true;
+        children.cancelUnfinished();
         List<Undo> newestFirst = new ArrayList<>(undos);
         if (history.isReordered()) { // The steps have happened in the order of their positions.
             newestFirst.sort(Comparator.comparingInt(Undo::position).reversed());
@@ -343,14 +356,22 @@ final class Execution {
         }
 
         StoredRecord last = record(0, Kind.END, bugs.origin(failure), 0, failure, payload);
-        long keep = state == RunState.FAILED && undos.isEmpty() ? Math.max(run.keep(), served.keepFailed) : run.keep();
+        ParentLink parent = ParentLink.in(history.records());
+        boolean allowsRetry = state == RunState.FAILED && undos.isEmpty() && parent == null && !children.hasUnfinished();
+        long keep = allowsRetry ? Math.max(run.keep(), served.keepFailed) : run.keep();
         announce(last.index(), false);
         SimulatedRuns simulated = engine.simulated;
         if (simulated != null) {
             simulated.remember(run, state, now() + keep, reason, last);
         }
+        Runnable release = () -> engine.store.release(run, state, now() + keep, reason, last);
         written(stored(() -> {
-            engine.store.release(run, state, now() + keep, reason, last);
+            if (parent == null) {
+                release.run();
+            } else {
+                parent.end(engine.store, run, state, payload, release);
+                engine.messageSent(parent.workflow(), parent.key());
+            }
             return last;
         }));
         waits.reportUnread(history.records());
@@ -429,6 +450,7 @@ final class Execution {
 
     /** Leaves the body for a step or wait, and returns its position. A call that was set aside keeps its position. */
     int nextPosition(@Nullable StoredRecord setAside) {
+        continuation.checkNotRequested();
         checkHalt();
         leaveBody();
         if (UndoLog.current() != null || Engines.inTransaction()) {
@@ -639,6 +661,16 @@ final class Execution {
         return written(write(record));
     }
 
+    /** Appends a record in one commit with other writes, which get the action that appends it. */
+    void appendTogether(StoredRecord record, Consumer<Runnable> writes) {
+        announce(record.index(), false);
+        Runnable append = () -> cancelled = engine.store.record(run, record, RunState.RUNNING);
+        written(stored(() -> {
+            engine.store.together(() -> writes.accept(append));
+            return record;
+        }));
+    }
+
     /** Writes a record, which in an atomic call is not yet durable. */
     StoredRecord write(StoredRecord record) {
         announce(record.index(), false);
@@ -659,10 +691,11 @@ final class Execution {
         return record;
     }
 
-    private void announce(int record, boolean durable) {
+    void announce(int record, boolean durable) {
         checkLive();
         try {
-            Hooks.LISTENERS.forEach(each -> each.onRecord(run.name(), run.key(), record, durable));
+            int index = (int) (continuation.earlierRecords() + record);
+            Hooks.LISTENERS.forEach(each -> each.onRecord(run.name(), run.key(), index, durable));
         } catch (Error crash) {
             throw suspend(0, crash);
         }

@@ -27,8 +27,8 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
                 Letter.of(message),
                 () -> !store.staging.replaces(id)
                         && (joins
-                                ? store.read(shard, locked -> locked.hasLetter(id, message.id()))
-                                : FolderRunStore.readHere(shard, locked -> locked.hasLetter(id, message.id()))));
+                                ? store.read(shard, locked -> locked.hasLetter(message))
+                                : FolderRunStore.readHere(shard, locked -> locked.hasLetter(message))));
         if (!isNew) {
             return Delivery.DUPLICATE;
         }

@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -318,6 +319,26 @@ public final class FolderRunStore implements RunStore {
                     && (current.cancelled() || shard.hasUnreceived(id(run), run.id(), reason));
             long next = wakes ? now() : due;
             return put(shard, changed(current, state, next, current.epoch(), 0, reason), false);
+        });
+    }
+
+    @Override
+    public void together(Runnable writes) {
+        try {
+            new StepUnit().run(Executors.callable(writes));
+        } catch (Exception failure) {
+            throw Engines.<RuntimeException>rethrow(failure);
+        }
+    }
+
+    @Override
+    public void truncate(StoredRun run, int version, int records, Set<UUID> retired) {
+        long now = now();
+        change(shard(run.key()), shard -> {
+            StoredRun current = owned(shard, run);
+            shard.truncate(run.id(), records);
+            retired.forEach(each -> shard.retireLetter(run, each, now));
+            return put(shard, current.withVersion(version), true);
         });
     }
 

@@ -138,6 +138,10 @@ final class Operation {
         return messages.computeIfAbsent(type, any -> new Values(values.loader, Stream.of(type)));
     }
 
+    boolean hasKey() {
+        return keyIndex >= 0;
+    }
+
     String key(@Nullable Object[] arguments) {
         return keyIndex < 0 ? UUID.randomUUID().toString() : keyText(name(), arguments[keyIndex]);
     }

@@ -164,6 +164,14 @@ public final class Operations implements WorkflowsMXBean {
                         + ", which a retry does not reverse";
     }
 
+    /** Returns the text of the value that a run has last published; null if there is none. */
+    public static @Nullable String published(Report report) {
+        return report.records().stream()
+                .filter(each -> each.entry().kind().equals(Kind.PATCH.name()) && each.entry().name().equals(Published.NAME))
+                .map(Detail::message)
+                .reduce(null, (earlier, later) -> later);
+    }
+
     /** Returns whether only {@link #forceRetry} resumes a run. */
     public static boolean needsForce(Report report) {
         return report.summary().run().state() == RunState.BLOCKED
@@ -206,6 +214,9 @@ public final class Operations implements WorkflowsMXBean {
      */
     private int recordsBeforeFailure(StoredRun run) {
         List<StoredRecord> history = store.index().records(run);
+        if (ParentLink.in(history) != null) {
+            throw refusal(run, "It is a child, and its parent may have acted on its failure. Start a new run.");
+        }
         if (history.stream().anyMatch(each -> each.position() < 0)) {
             throw refusal(run, "Its steps were compensated, so it cannot continue. Delete it, and start a new run.");
         }
@@ -214,7 +225,7 @@ public final class Operations implements WorkflowsMXBean {
                 .toList();
         int last = body.size() - 1;
         while (last > 0
-                && (body.get(last).kind() == Kind.CLOCK || body.get(last).kind() == Kind.BLOCK)) {
+                && (body.get(last).kind() == Kind.CLOCK || body.get(last).kind() == Kind.BLOCK || Published.is(body.get(last)))) {
             last--;
         }
         if (last <= 0
@@ -252,7 +263,13 @@ public final class Operations implements WorkflowsMXBean {
         if (run.state().hasEnded()) {
             throw refusal(run, "An ended run cannot be abandoned.");
         }
-        reset(run, RunState.CANCELLED, store.now() + run.keep(), ABANDONED, ALL_RECORDS);
+        Runnable end = () -> reset(run, RunState.CANCELLED, store.now() + run.keep(), ABANDONED, ALL_RECORDS);
+        ParentLink parent = ParentLink.in(store.index().records(run));
+        if (parent == null) {
+            end.run();
+        } else {
+            parent.end(store, run, RunState.CANCELLED, new byte[0], end);
+        }
         UnreadMessages.reportEnded(UnreadMessages.of(store, run.name(), run.key()), Environment.current());
     }
 

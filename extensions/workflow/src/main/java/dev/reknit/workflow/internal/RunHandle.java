@@ -10,9 +10,11 @@ import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.internal.WorkflowsMXBean.Action;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for a run, and reads its outcome. Thread-safe. */
@@ -85,6 +87,13 @@ final class RunHandle implements WorkflowRun {
     @Override
     public RunProgress progress() {
         return Progress.of(engine, current());
+    }
+
+    @Override
+    public <T> Optional<T> published(Class<T> type) {
+        Values values =
+                served != null ? served.operation.valuesOf(type) : new Values(type.getClassLoader(), Stream.of(type));
+        return Published.read(run, store.history(current()), type, values);
     }
 
     private String reason(StoredRun stopped) {
@@ -258,19 +267,21 @@ final class RunHandle implements WorkflowRun {
                 .filter(each -> each.kind() == StoredRecord.Kind.END)
                 .findAny()
                 .orElseGet(() -> expired().last());
-        if (served == null) {
+        // The run may have continued in another version.
+        Served version = engine.served.getOrDefault(ended.workflow(), served);
+        if (version == null) {
             throw new WorkflowException(
                     "The outcome of the run " + key() + " cannot be read, because " + run.workflow()
                             + " is not served. Pass its receiver to Workflows.serve",
                     null);
         }
-        Values values = served.operation.values;
+        Values values = version.operation.values;
         if (end.error().isEmpty()) {
             return new Execution.Outcome(values.decode(end.payload(), 0), null);
         }
         try {
             return new Execution.Outcome(
-                    null, Failures.decode(end.payload(), 0, values, served.operation.method.getDeclaringClass()));
+                    null, Failures.decode(end.payload(), 0, values, version.operation.method.getDeclaringClass()));
         } catch (UncheckedIOException changed) {
             String message = RunViews.detail(end).message();
             return new Execution.Outcome(null, new StepFailedException(end.error(), message, changed));

@@ -164,7 +164,7 @@ public interface RunReader {
             String message,
             String owner) {}
 
-    /** A record with the message and stack trace of its exception, or empty strings. */
+    /** A record with the message and stack trace of its exception, the text of its published value, or empty strings. */
     record Detail(Entry entry, String message, String trace) {}
 
     /** A run and the details of its records, oldest first. */

@@ -152,8 +152,11 @@ final class RunShard implements StoreChoice {
         return entries.isEmpty() ? null : entries.get(entries.size() - 1);
     }
 
-    boolean hasLetter(String id, UUID letter) {
-        return letters.getOrDefault(id, Map.of()).containsKey(letter);
+    /** Returns whether a message with the same id is stored, or was retired. */
+    boolean hasLetter(RunStore.Message message) {
+        String retired = FolderRunStore.id(message.name() + RunStore.Message.RETIRED, message.key());
+        return letters.getOrDefault(FolderRunStore.id(message.name(), message.key()), Map.of()).containsKey(message.id())
+                || letters.getOrDefault(retired, Map.of()).containsKey(message.id());
     }
 
     @Nullable
@@ -190,7 +193,7 @@ final class RunShard implements StoreChoice {
                 received.add(each.toRecord());
             }
         }
-        return UnreadMessages.among(sent, received);
+        return UnreadMessages.withInternal(sent, received);
     }
 
     /** Passes each message whose key has no run to an action. */
@@ -213,6 +216,15 @@ final class RunShard implements StoreChoice {
         if (ofKey != null && ofKey.remove(letter) != null && ofKey.isEmpty()) {
             letters.remove(id);
         }
+    }
+
+    /** Keeps only the id of a message, until a time. */
+    void retireLetter(StoredRun run, UUID letter, long now) {
+        String name = run.name() + RunStore.Message.RETIRED;
+        removeLetter(FolderRunStore.id(run.name(), run.key()), letter);
+        addLetter(
+                FolderRunStore.id(name, run.key()),
+                new Letter(letter, name, run.key(), RunStore.Message.INTERNAL, now, now + run.keep(), ""));
     }
 
     @Journaled
@@ -243,7 +255,10 @@ final class RunShard implements StoreChoice {
 
     @Journaled
     void remove(String id, UUID run) {
-        runs.remove(id);
+        StoredRun removed = runs.remove(id);
+        if (removed != null) {
+            letters.remove(FolderRunStore.id(removed.name() + RunStore.Message.RETIRED, removed.key()));
+        }
         records.remove(run);
         letters.remove(id);
     }

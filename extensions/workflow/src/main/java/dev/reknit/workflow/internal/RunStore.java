@@ -71,6 +71,19 @@ public interface RunStore extends AutoCloseable {
      */
     void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last);
 
+    /** Commits several writes of this store together, or none if they throw. They may run on another thread, or twice. */
+    default void together(Runnable writes) {
+        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
+    }
+
+    /**
+     * Keeps only the first records of an owned run, and sets its version. Also retires some of its messages, of which
+     * only the ids then remain, to reject duplicates for the run's retention time. Only for use in {@link #together}.
+     */
+    default void truncate(StoredRun run, int version, int records, Set<UUID> retired) {
+        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
+    }
+
     /**
      * Claims active, due runs that have no live owner; claims nothing while the store is paused. Raises their epoch and
      * their count of claims, and turns WAITING into RUNNING.
@@ -192,7 +205,17 @@ public interface RunStore extends AutoCloseable {
      * @param id a hash of name, key, topic and the sender's id
      * @param expires when it is deleted if the key has no run
      */
-    record Message(UUID id, String name, String key, String topic, long sent, long expires, byte[] payload) {}
+    record Message(UUID id, String name, String key, String topic, long sent, long expires, byte[] payload) {
+        /** The topic of a child's outcome, and of a retired message. An application cannot use it. */
+        public static final String INTERNAL = "";
+
+        /** Follows the workflow's name in a retired message, which therefore has no run, and expires. */
+        public static final String RETIRED = "\t";
+
+        boolean isInternal() {
+            return topic.equals(INTERNAL);
+        }
+    }
 
     /**
      * Receives the runs and messages of a store that is being copied. A run has no owner afterwards.

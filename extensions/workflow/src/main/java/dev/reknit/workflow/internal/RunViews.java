@@ -45,6 +45,9 @@ final class RunViews {
     }
 
     static Detail detail(StoredRecord record) {
+        if (Published.is(record)) {
+            return new Detail(of(record), record.payload().length == 0 ? ENCRYPTED : Published.text(record), "");
+        }
         if (!record.error().isEmpty() && record.payload().length == 0 && record.kind() != Kind.UNDO) {
             return new Detail(of(record), ENCRYPTED, "");
         }

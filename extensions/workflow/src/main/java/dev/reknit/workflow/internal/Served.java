@@ -72,25 +72,11 @@ final class Served {
     RunHandle begin(@Nullable Object[] arguments, boolean direct) {
         boolean execute = direct && engine.settings.executes();
         String key = operation.key(arguments);
-        byte[] payload =
-                Misuse.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));
+        byte[] payload = startPayload(arguments);
         Object[] copy = arguments(payload); // Fails before anything is stored if the arguments cannot be read back.
         long now = engine.store.now();
         StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
-        int claims = execute ? 1 : 0;
-        StoredRun fresh = new StoredRun(
-                operation.name(),
-                key,
-                UUID.randomUUID(),
-                operation.workflow().version(),
-                execute ? RunState.RUNNING : RunState.WAITING,
-                now,
-                now,
-                keep,
-                claims,
-                claims,
-                false,
-                execute ? patchMark : "");
+        StoredRun fresh = newRun(key, execute ? RunState.RUNNING : RunState.WAITING, now, execute ? 1 : 0);
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, false));
         UUID withoutStart = null;
         UUID awaited = null;
@@ -132,11 +118,21 @@ final class Served {
         }
     }
 
+    byte[] startPayload(@Nullable Object[] arguments) {
+        return Misuse.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));
+    }
+
+    StoredRun newRun(String key, RunState state, long now, int claims) {
+        int version = operation.workflow().version();
+        return new StoredRun(
+                operation.name(), key, UUID.randomUUID(), version, state, now, now, keep, claims, claims, false, "");
+    }
+
     /**
      * Returns whether a new run may take the key of this run. An abandoned run keeps its key, because its steps have
      * not been compensated.
      */
-    private boolean freesKey(StoredRun run) {
+    boolean freesKey(StoredRun run) {
         return switch (run.state()) {
             case CANCELLED -> !run.reason().equals(Operations.ABANDONED);
             case FAILED -> run.cancelled() || operation.workflow().restartFailed();
@@ -172,7 +168,7 @@ final class Served {
         Delivery delivery = engine.store
                 .inbox()
                 .send(new RunStore.Message(hash(name, key, topic, id), name, key, topic, now, now + keep, bytes));
-        Engines.afterTransaction(() -> engine.messageSent(name));
+        Engines.afterTransaction(() -> engine.messageSent(name, key));
         return delivery;
     }
 

@@ -48,7 +48,7 @@ public record StoredRecord(
          * step whose programming error has ended the body, if any.
          */
         BLOCK,
-        /** The run has taken the patch with the record's name. */
+        /** The run has taken the patch with the record's name, has a parent, has continued, or has published a value. */
         PATCH,
         /** An operator has retried the step at this position. A replay skips the earlier records from that step on. */
         RETRY

@@ -50,6 +50,10 @@ public record StoredRun(
         return name + "#" + version;
     }
 
+    StoredRun withVersion(int other) {
+        return new StoredRun(name, key, id, other, state, created, due, keep, epoch, claims, cancelled, reason);
+    }
+
     /** Returns whether this run is neither blocked nor ended. */
     public boolean isActive() {
         return state != RunState.BLOCKED && !state.hasEnded();

@@ -28,6 +28,13 @@ final class UnreadMessages {
      * message, and then stands for the oldest one with that name.
      */
     static List<Message> among(List<Message> sent, List<StoredRecord> history) {
+        return withInternal(sent, history).stream()
+                .filter(each -> !each.isInternal())
+                .toList();
+    }
+
+    /** Like {@link #among}, but includes the outcomes of children. */
+    static List<Message> withInternal(List<Message> sent, List<StoredRecord> history) {
         Set<UUID> received = new HashSet<>();
         Map<String, Integer> unidentified = new HashMap<>();
         for (StoredRecord each : history) {
@@ -64,6 +71,7 @@ final class UnreadMessages {
 
     private static Map<Address, Long> count(List<Message> messages) {
         return messages.stream()
+                .filter(each -> !each.isInternal())
                 .collect(Collectors.groupingBy(
                         each -> new Address(each.name(), each.key(), each.topic()),
                         LinkedHashMap::new,

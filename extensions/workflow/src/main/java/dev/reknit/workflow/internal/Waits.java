@@ -14,21 +14,32 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The sleeps, retry delays and waits for messages of one execution. */
+/** The sleeps, retry delays and waits for messages or children of one execution. */
 final class Waits {
+    static final int ID_BYTES = 16;
+
     private static final long MAX_THREAD_WAIT_MILLIS = 10_000;
+
+    /** The number of received messages from which a run counts as a loop. */
+    private static final int LOOP_MESSAGES = 5;
+
     private static final String SLEEP = "Workflows.sleep";
-    private static final int ID_BYTES = 16;
-    private static final Method SLEEP_METHOD = api("sleep", Duration.class);
-    private static final Method RECEIVE_METHOD = api("receive", String.class, Class.class, Duration.class);
+    private static final String DEADLINE = "Workflows.awaitFirst";
+    private static final Method SLEEP_METHOD = api(Workflows.class, "sleep", Duration.class);
+    private static final Method RECEIVE_METHOD = api(Workflows.class, "receive", String.class, Class.class, Duration.class);
 
     private final Execution execution;
     private final Operation workflow;
     private final Set<UUID> received = new HashSet<>();
+
+    /** Has a permit if this process has sent the run a message. */
+    private final Semaphore arrivals = new Semaphore(0);
 
     /** The position of the latest wait for a message that has timed out; otherwise -1. */
     private int timedOut = -1;
@@ -38,9 +49,9 @@ final class Waits {
         this.workflow = workflow;
     }
 
-    private static Method api(String name, Class<?>... parameters) {
+    static Method api(Class<?> type, String name, Class<?>... parameters) {
         try {
-            return Workflows.class.getMethod(name, parameters);
+            return type.getMethod(name, parameters);
         } catch (NoSuchMethodException impossible) {
             throw new AssertionError(impossible);
         }
@@ -66,43 +77,83 @@ final class Waits {
     }
 
     <T> Optional<T> receive(String topic, Class<T> type, Duration timeout) {
-        // Keep a negative timeout, because a deadline that has passed still determines which messages were sent in
-        // time.
-        long millis = timeout.isNegative()
-                ? Math.max(TimeUnit.MILLISECONDS.convert(timeout), -Execution.FOREVER_MILLIS)
-                : millis(timeout);
-        String name = StoredRun.RECEIVING + topic;
+        long millis = signedMillis(timeout);
         int position = execution.nextPosition();
-        long due = execution.waitStart() + millis;
+        Values values = workflow.valuesOf(type);
+        // Any stored message is in time for a wait that begins now, even if its sender's clock was ahead.
+        boolean beginsNow = millis >= 0 && execution.isWaitStartNow();
+        // If the message has another type, the check blocks the run before the message is consumed.
+        StoredRecord record = take(
+                new Wanted(position, topic, RECEIVE_METHOD),
+                execution.waitStart() + millis,
+                beginsNow,
+                message -> decode(message, type, values));
+        T value = null;
+        if (record.kind() == Kind.MESSAGE) {
+            value = decode(record, type, values);
+            execution.noteReceived(values, record, ID_BYTES);
+        }
+        execution.continueAfterWait(record.time());
+        return Optional.ofNullable(value);
+    }
+
+    /** Records and returns the time at which a series of waits for children ends. A wait must follow at once. */
+    long recordDeadline(Duration timeout) {
+        int position = execution.nextPosition();
+        long due = execution.waitStart() + signedMillis(timeout);
+        StoredRecord record = replay(position, DEADLINE);
+        return dueIn(record != null ? record : begin(position, Kind.SLEEP, DEADLINE, due));
+    }
+
+    /** Waits for the outcome of any child, and returns the record of its message or of the timeout. */
+    StoredRecord receiveOutcome(long due, Method called) {
+        StoredRecord record =
+                take(new Wanted(execution.nextPosition(), Message.INTERNAL, called), due, false, message -> {});
+        execution.continueAfterWait(record.time());
+        return record;
+    }
+
+    /** A wait for a message, with the method that the body has called. */
+    private record Wanted(int position, String topic, Method called) {}
+
+    /** Returns the record of a message or timeout. A new message must pass a check before it is recorded. */
+    private StoredRecord take(Wanted wanted, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
+        int position = wanted.position;
+        String name = StoredRun.RECEIVING + wanted.topic;
+        long due = deadline;
         StoredRecord record = replay(position, name);
         boolean begun = record != null && record.kind() == Kind.AWAIT;
         if (record != null && begun) {
             due = dueIn(record);
             record = replay(position, name);
         }
-        Values values = workflow.valuesOf(type);
         if (record == null) {
-            // Any stored message is in time for a wait that begins now, even if its sender's clock was ahead.
-            boolean beginsNow = !begun && millis >= 0 && execution.isWaitStartNow();
-            Message message = awaitMessage(position, topic, due, begun, beginsNow);
+            Message message = awaitMessage(wanted, due, begun, beginsNow);
             byte[] payload = message == null ? new byte[0] : withId(message);
             record = execution.record(position, message == null ? Kind.TIMEOUT : Kind.MESSAGE, name, 0, null, payload);
             if (message != null) {
-                // If the message has another type, this blocks the run before the message is consumed.
-                Object unused = decode(record, type, values);
+                check.accept(record);
             }
             execution.append(record);
         }
-        T value = null;
         if (record.kind() == Kind.MESSAGE) {
             received.add(Objects.requireNonNull(messageId(record.payload())));
-            value = decode(record, type, values);
-            execution.noteReceived(values, record, ID_BYTES);
         } else {
             timedOut = position;
         }
-        execution.continueAfterWait(record.time());
-        return Optional.ofNullable(value);
+        return record;
+    }
+
+    /** Returns the ids of the messages that the body has received. */
+    Set<UUID> received() {
+        return received;
+    }
+
+    /** Lets a wait on the thread read the store now. Any thread may call it. */
+    void noteMessage() {
+        if (arrivals.availablePermits() == 0) {
+            arrivals.release();
+        }
     }
 
     /** Returns the id of the message in the payload of a record; null if the payload is not readable. */
@@ -151,10 +202,18 @@ final class Waits {
         }
     }
 
-    /** Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. */
-    private @Nullable Message awaitMessage(int position, String topic, long due, boolean begun, boolean beginsNow) {
+    /**
+     * Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. A loop first keeps
+     * its thread, for a time that grows with the cost of a replay. It does not after a restart, since each further crash
+     * would count against the run.
+     */
+    private @Nullable Message awaitMessage(Wanted wanted, long due, boolean begun, boolean beginsNow) {
         execution.checkLive();
+        String topic = wanted.topic;
         String name = StoredRun.RECEIVING + topic;
+        long keepsThread = begun || received.size() < LOOP_MESSAGES
+                ? Long.MIN_VALUE
+                : execution.now() + received.size() * MAX_THREAD_WAIT_MILLIS;
         for (boolean recorded = begun; ; recorded = true) {
             execution.checkCancel();
             // Check the time before reading, so that no message that arrived in time is missed.
@@ -164,12 +223,19 @@ final class Waits {
                 return message;
             }
             if (!recorded) {
-                begin(position, Kind.AWAIT, name, due);
+                begin(wanted.position, Kind.AWAIT, name, due);
             }
-            if (!execution.isCancelled() && Unwinding.isSafe(workflow, RECEIVE_METHOD)) {
+            boolean mayHalt = !execution.isCancelled() && Unwinding.isSafe(workflow, wanted.called);
+            if (mayHalt && (execution.now() >= keepsThread || !Workers.hasSpareThread())) {
                 throw execution.park(due, name);
             }
-            awaitOnThread(due, () -> next(topic, due) != null);
+            awaitOnThread(
+                    mayHalt ? Math.min(due, keepsThread) : due,
+                    topic.equals(Message.INTERNAL),
+                    () -> next(topic, due) != null);
+            if (mayHalt && execution.stored(execution.engine.store::isPaused)) {
+                throw execution.park(due, name);
+            }
         }
     }
 
@@ -206,14 +272,14 @@ final class Waits {
                 && (execution.isUndoing() || Unwinding.isSafe(workflow, called))) {
             throw execution.park(due, reason);
         }
-        awaitOnThread(due, () -> false);
+        awaitOnThread(due, false, () -> false);
     }
 
-    private void awaitOnThread(long due, BooleanSupplier endsEarly) {
+    private void awaitOnThread(long due, boolean forChild, BooleanSupplier endsEarly) {
         execution.checkOutcome(null);
         if (!execution.isCancelled() && execution.now() < due) {
             execution.engine.clearSuspect(execution.run);
-            Workers.Wait wait = Workers.beginWait();
+            Workers.Wait wait = Workers.beginWait(forChild);
             try (wait) {
                 Simulation simulation = execution.engine.simulation;
                 Simulation followed = execution.engine.followedByThread();
@@ -255,22 +321,31 @@ final class Waits {
 
     private void sleepUntil(long due, BooleanSupplier endsEarly) {
         long refreshed = execution.now();
+        boolean hasMessage = false;
         while (!execution.isCancelled() && execution.now() < due) {
-            if (execution.now() - refreshed >= execution.engine.refreshMillis()) {
+            if (hasMessage || execution.now() - refreshed >= execution.engine.refreshMillis()) {
                 execution.refresh();
                 if (endsEarly.getAsBoolean()) {
                     return;
                 }
                 refreshed = execution.now();
+                hasMessage = false;
                 continue;
             }
             try {
-                execution.engine.sleep(due - execution.now());
+                hasMessage = execution.engine.sleep(due - execution.now(), arrivals);
             } catch (InterruptedException interrupt) {
                 throw execution.suspend(0, interrupt);
             }
             execution.checkOutcome(null);
         }
+    }
+
+    /** Keeps a negative timeout, because a deadline that has passed still determines which messages were in time. */
+    private static long signedMillis(Duration timeout) {
+        return timeout.isNegative()
+                ? Math.max(TimeUnit.MILLISECONDS.convert(timeout), -Execution.FOREVER_MILLIS)
+                : millis(timeout);
     }
 
     /**

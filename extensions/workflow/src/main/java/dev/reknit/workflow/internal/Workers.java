@@ -21,6 +21,9 @@ final class Workers {
      */
     private static final int MAX_WAITING = 1000;
 
+    /** The number of waiting runs up to which a run may keep its thread although it could free it. */
+    private static final int MAX_SPARE = 100;
+
     /** The pool in which this thread has a slot. */
     private static final ThreadLocal<@Nullable Workers> CURRENT = new ThreadLocal<>();
 
@@ -94,8 +97,13 @@ final class Workers {
      * count against the limit or too many runs are waiting.
      */
     static Wait beginWait() {
+        return beginWait(false);
+    }
+
+    /** Begins a wait. One for a child frees its slot under any limit, because the child may need that slot. */
+    static Wait beginWait(boolean forChild) {
         Workers pool = CURRENT.get();
-        if (pool == null || !pool.lendSlot()) {
+        if (pool == null || !pool.lendSlot(forChild)) {
             return () -> {};
         }
         pool.leaveSlot();
@@ -105,8 +113,18 @@ final class Workers {
         };
     }
 
-    private synchronized boolean lendSlot() {
-        if (strict || waiting == MAX_WAITING) {
+    /** Returns whether this thread can wait without delaying another run. */
+    static boolean hasSpareThread() {
+        Workers pool = CURRENT.get();
+        return pool == null || pool.canSpare();
+    }
+
+    private synchronized boolean canSpare() {
+        return !strict && waiting < MAX_SPARE;
+    }
+
+    private synchronized boolean lendSlot(boolean forChild) {
+        if ((strict && !forChild) || waiting == MAX_WAITING) {
             return false;
         }
         count(-1, 1);

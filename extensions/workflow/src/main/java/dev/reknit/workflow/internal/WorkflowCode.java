@@ -66,7 +66,7 @@ public enum WorkflowCode implements Condition {
             Severity.WARN,
             "run approaches the limit of resumptions",
             "workflow key limit",
-            "continue in a new run, started from a step");
+            "let its loop call Workflows.continueWith");
 
     @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;

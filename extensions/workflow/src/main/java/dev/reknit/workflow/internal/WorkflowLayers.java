@@ -67,7 +67,8 @@ public final class WorkflowLayers implements WorkflowPolicies {
         public @Nullable CompletionStage<?> before() throws Throwable {
             Operation operation = Operation.of(run.method().method());
             Execution execution = Execution.current();
-            if (execution != null && (execution.takeEntry() || operation.isStep())) {
+            boolean isDeferred = execution != null && execution.deferred != null && operation.isWorkflow();
+            if (execution != null && !isDeferred && (execution.takeEntry() || operation.isStep())) {
                 if (operation.isStep()) {
                     StepCall step = new StepCall(execution, operation, run.self(), run.arguments());
                     if (step.begin()) {

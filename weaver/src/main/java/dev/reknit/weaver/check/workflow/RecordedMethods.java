@@ -243,7 +243,7 @@ public final class RecordedMethods {
         return (method.access() & (Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC)) == 0;
     }
 
-    private static boolean isWorkflow(MethodModel method) {
+    static boolean isWorkflow(MethodModel method) {
         return method.annotation(WorkflowMethods.WORKFLOW).isPresent();
     }
 

@@ -26,7 +26,8 @@ final class WorkflowBodyCheck {
     /** The workflow engine releases the thread only for waits that are longer than this limit. */
     private static final int MAX_THREAD_WAIT_SECONDS = 10;
 
-    private static final Set<String> WAITS = Set.of("sleep", "receive");
+    private static final Set<String> WAITS = Set.of("sleep", "receive", "awaitFirst");
+    private static final String CHILD_RUN = "dev/reknit/workflow/ChildRun";
     private static final Set<String> REJECTED = Set.of("start", "send", "stepKey");
 
     private static final Pattern MUTATORS =
@@ -88,13 +89,15 @@ final class WorkflowBodyCheck {
         for (Access each :
                 calls.reach(body.stream().filter(call -> call.isUnderHandler).toList())) {
             String name = each.use.name();
-            boolean waits = each.use.owner().equals(WorkflowCalls.WORKFLOWS) && WAITS.contains(name);
+            boolean ofChild = each.use.owner().equals(CHILD_RUN) && name.equals("await");
+            boolean waits = ofChild || (each.use.owner().equals(WorkflowCalls.WORKFLOWS) && WAITS.contains(name));
+            String owner = ofChild ? "ChildRun." : "Workflows.";
             if (waits
                     || calls.step(each).filter(WorkflowBodyCheck::hasLongDelay).isPresent()) {
                 problems.warning(
                         WeaveCode.ATTRIBUTE_INEFFECTIVE,
                         subject,
-                        "keeps its thread during " + (waits ? "Workflows." + name : "the retry delays of " + name)
+                        "keeps its thread during " + (waits ? owner + name : "the retry delays of " + name)
                                 + "; call it outside of try-finally, catch (Throwable), resources and monitors");
             }
         }

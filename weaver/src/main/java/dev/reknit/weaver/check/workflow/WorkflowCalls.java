@@ -78,7 +78,7 @@ final class WorkflowCalls {
 
     /**
      * Returns the given accesses, followed by the accesses of the methods that are reachable from them. Steps are not
-     * followed.
+     * followed, nor are workflows, whose bodies belong to other runs or histories.
      */
     List<Access> reach(List<Access> first) {
         List<Access> all = new ArrayList<>(first);
@@ -86,6 +86,7 @@ final class WorkflowCalls {
         for (int i = 0; i < Math.min(all.size(), MAX_ACCESSES); i++) {
             Stream.concat(target(all.get(i).use).stream(), callbacks(all.get(i)).stream())
                     .filter(each -> isOfApplication(each) && !RecordedMethods.isStep(each))
+                    .filter(each -> !RecordedMethods.isWorkflow(each.guarded()))
                     .flatMap(each -> of(each).stream())
                     .filter(seen::add)
                     .forEachOrdered(all::add);

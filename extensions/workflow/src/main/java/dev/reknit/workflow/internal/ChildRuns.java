@@ -1,0 +1,242 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.workflow.ChildRun;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.WorkflowException;
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The children of one execution. A child is inserted in the commit of its parent's record, so it starts exactly once.
+ * Its {@link ParentLink} sends a copy of its outcome as a message, so the parent waits as for any message, and does not
+ * depend on the child's retention.
+ */
+final class ChildRuns {
+    private static final String PREFIX = "child ";
+    private static final Method AWAIT = Waits.api(ChildRun.class, "await");
+    private static final Method AWAIT_FIRST = Waits.api(Workflows.class, "awaitFirst", Collection.class, Duration.class);
+
+    private final Execution execution;
+
+    /** The children whose outcome the body has not received, by their ids. */
+    private final Map<UUID, Child<?>> unfinished = new HashMap<>();
+
+    private boolean hasStarted;
+
+    ChildRuns(Execution execution) {
+        this.execution = execution;
+    }
+
+    /** Implements {@link Workflows#startChild}. */
+    <T extends @Nullable Object> ChildRun<T> start(Callable<T> lambda) {
+        DeferredCall call = DeferredCall.of(execution, "startChild", lambda);
+        Operation workflow = call.served().operation;
+        String name = PREFIX + workflow.name();
+        Fingerprint arguments = Fingerprint.of(call.arguments());
+        execution.allowOtherOrder(name, arguments);
+        StoredRecord setAside = execution.takeSetAside(name, arguments);
+        int position = execution.nextPosition(setAside);
+        StoredRecord record = execution.replay(position, name, arguments);
+        if (record == null && setAside != null) {
+            record = execution.append(execution.copy(setAside));
+        } else if (record == null) {
+            execution.checkCancel();
+            record = insert(call, position, name, arguments);
+        } else if (record.kind() == Kind.CANCEL) {
+            throw execution.cancel();
+        }
+        Object[] identity = Values.PLAIN.decodeArray(record.payload(), Fingerprint.BYTES);
+        Child<T> child = new Child<>(workflow, (String) identity[1], position);
+        unfinished.put((UUID) identity[0], child);
+        hasStarted = true;
+        execution.continueAfterStep(record, null);
+        return child;
+    }
+
+    private StoredRecord insert(DeferredCall call, int position, String name, Fingerprint arguments) {
+        execution.checkLive();
+        execution.checkOutcome(null);
+        Served served = call.served();
+        RunStore store = execution.engine.store;
+        long now = execution.now();
+        // This process owns the child within the commit, so that it can append the link.
+        StoredRun child = served.newRun(call.key(execution), RunState.RUNNING, now, 0);
+        StoredRecord start = new StoredRecord(0, 0, Kind.START, "", now, 0, "", call.encode(execution));
+        StoredRecord link = new ParentLink(execution.run.name(), execution.run.key()).toRecord(now);
+        byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});
+        StoredRecord record = execution.record(position, Kind.RESULT, name, 0, null, arguments.followedBy(identity));
+        execution.appendTogether(record, append -> {
+            StoredRun holder = begin(child, start);
+            if (served.freesKey(holder)) {
+                holder = store.replace(holder, child, start);
+            }
+            if (!holder.id().equals(child.id())) {
+                throw new RefusedCallException("the key " + child.key() + " of its child " + child.name()
+                        + " is in use; delete that run after its end, and give each child a key of its own, or none");
+            }
+            append.run(); // Precedes the release, so that a folder store locks its shards in ascending order.
+            store.release(child, RunState.WAITING, now, "", link);
+        });
+        execution.engine.wake(child.name());
+        return record;
+    }
+
+    private StoredRun begin(StoredRun child, StoredRecord start) {
+        try {
+            return execution.engine.store.begin(child, start);
+        } catch (IllegalArgumentException unstorableKey) {
+            throw new RefusedCallException(String.valueOf(unstorableKey.getMessage()));
+        }
+    }
+
+    /** Implements {@link Workflows#awaitFirst}. */
+    <C extends ChildRun<?>> Optional<C> awaitFirst(Collection<C> given, Duration timeout) {
+        List<C> children = List.copyOf(given);
+        if (children.isEmpty()) {
+            throw new Misuse.Argument("Workflows.awaitFirst has no child to wait for. Pass at least one");
+        }
+        Optional<C> first = firstEnded(children);
+        if (first.isEmpty()) {
+            long due = execution.waits.recordDeadline(timeout);
+            while (first.isEmpty() && receive(due, AWAIT_FIRST)) {
+                first = firstEnded(children);
+            }
+        }
+        return first;
+    }
+
+    private <C extends ChildRun<?>> Optional<C> firstEnded(List<C> children) {
+        return children.stream()
+                .filter(each -> own(each).report != null)
+                .min(Comparator.comparingInt(
+                        each -> Objects.requireNonNull(own(each).report).index()));
+    }
+
+    private Child<?> own(ChildRun<?> run) {
+        if (run instanceof Child<?> child && child.parent() == Execution.current()) {
+            return child;
+        }
+        throw new Misuse.Place("The child " + run.key()
+                + " is awaited outside of the body that has started it. Await it there, between steps");
+    }
+
+    /** Receives the outcome of any child, and returns false instead at the due time. */
+    private boolean receive(long due, Method called) {
+        StoredRecord record = execution.waits.receiveOutcome(due, called);
+        if (record.kind() != Kind.MESSAGE) {
+            return false;
+        }
+        // The message has the id of its child, which may be one from before a continuation.
+        Child<?> child = unfinished.remove(Waits.messageId(record.payload()));
+        if (child != null) {
+            child.report = record;
+        }
+        return true;
+    }
+
+    boolean hasStarted() {
+        return hasStarted;
+    }
+
+    boolean hasUnfinished() {
+        return !unfinished.isEmpty();
+    }
+
+    /** Requests the cancellation of the unfinished children, newest first, and records that as their compensation. */
+    void cancelUnfinished() {
+        List<UUID> ids = new ArrayList<>(unfinished.keySet());
+        ids.sort(Comparator.comparingInt(id -> -Objects.requireNonNull(unfinished.get(id)).position));
+        for (UUID id : ids) {
+            Child<?> child = Objects.requireNonNull(unfinished.get(id));
+            String name = PREFIX + child.workflow.name();
+            if (execution.replay(-child.position, name, null) == null) {
+                execution.checkLive();
+                execution.stored(() -> cancel(child, id));
+                execution.append(execution.record(-child.position, Kind.RESULT, name, 0, null, new byte[0]));
+            }
+        }
+    }
+
+    private boolean cancel(Child<?> child, UUID id) {
+        StoredRun run = execution.engine.store.find(child.workflow.name(), child.key);
+        if (run != null && run.id().equals(id) && !run.state().hasEnded()) {
+            try {
+                new RunHandle(execution.engine, run).cancel();
+            } catch (WorkflowException expired) {
+                // The child has ended and expired meanwhile.
+            }
+        }
+        return true;
+    }
+
+    private final class Child<T extends @Nullable Object> implements ChildRun<T> {
+        final Operation workflow;
+        final String key;
+        final int position;
+
+        @Nullable
+        StoredRecord report;
+
+        Child(Operation workflow, String key, int position) {
+            this.workflow = workflow;
+            this.key = key;
+            this.position = position;
+        }
+
+        Execution parent() {
+            return execution;
+        }
+
+        @Override
+        public String key() {
+            return key;
+        }
+
+        @Override
+        @SuppressWarnings({"unchecked", "NullAway"}) // The lambda has returned the result of this workflow.
+        public T await() {
+            own(this);
+            execution.checkHalt();
+            while (report == null) {
+                boolean unused = receive(execution.now() + Execution.FOREVER_MILLIS, AWAIT);
+            }
+            return (T) outcome(report).get();
+        }
+
+        private Execution.Outcome outcome(StoredRecord record) {
+            int from = Waits.ID_BYTES + 1;
+            byte end = record.payload()[Waits.ID_BYTES];
+            if (end == ParentLink.CANCELLED) {
+                throw new WorkflowException(
+                        "The child " + key + " of " + workflow.name() + " was cancelled or abandoned", null);
+            }
+            try {
+                if (end == ParentLink.FAILED) {
+                    Class<?> owner = workflow.method.getDeclaringClass();
+                    return new Execution.Outcome(null, Failures.decode(record.payload(), from, workflow.values, owner));
+                }
+                execution.noteReceived(workflow.values, record, from);
+                Object value = workflow.values.decode(record.payload(), from);
+                return new Execution.Outcome(
+                        GuardedMethod.boxed(workflow.method.getReturnType()).cast(value), null);
+            } catch (RuntimeException unreadable) {
+                throw execution.misfit("the outcome of its child " + workflow.name() + " cannot be read", unreadable);
+            }
+        }
+    }
+}

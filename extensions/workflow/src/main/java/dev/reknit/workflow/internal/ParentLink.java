@@ -1,0 +1,60 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parent of a child run, as the child's second record names it. That record is a patch, so a process of an earlier
+ * release, which would not notify the parent, leaves the run to the others. Its position is negative, so no release
+ * retries a failed child, on whose failure the parent may have acted. The name is not encrypted, so an operator needs
+ * no encryption key to abandon a child.
+ */
+record ParentLink(String workflow, String key) {
+    /** The first byte of the message to the parent. The payload of the child's last record follows. */
+    static final byte DONE = 0;
+
+    static final byte FAILED = 1;
+    static final byte CANCELLED = 2;
+
+    private static final String PREFIX = "parent ";
+    private static final char SEPARATOR = '\t';
+
+    /** Returns the link in a history; null unless the run is a child. */
+    static @Nullable ParentLink in(List<StoredRecord> history) {
+        if (history.size() < 2 || !is(history.get(1))) {
+            return null;
+        }
+        String name = history.get(1).name();
+        int separator = name.indexOf(SEPARATOR);
+        return new ParentLink(name.substring(PREFIX.length(), separator), name.substring(separator + 1));
+    }
+
+    static boolean is(StoredRecord record) {
+        return record.kind() == Kind.PATCH && record.name().startsWith(PREFIX);
+    }
+
+    StoredRecord toRecord(long time) {
+        return new StoredRecord(1, -1, Kind.PATCH, PREFIX + workflow + SEPARATOR + key, time, 0, "", new byte[0]);
+    }
+
+    /** Runs the write that ends a child, and sends the outcome to its parent in the same commit. */
+    void end(RunStore store, StoredRun child, RunState state, byte[] outcome, Runnable write) {
+        byte end = state == RunState.DONE ? DONE : state == RunState.FAILED ? FAILED : CANCELLED;
+        byte[] payload =
+                ByteBuffer.allocate(1 + outcome.length).put(end).put(outcome).array();
+        long now = store.now();
+        StoredRun parent = store.find(workflow, key);
+        if (parent == null || parent.state().hasEnded()) {
+            write.run();
+            return;
+        }
+        store.together(() -> {
+            store.inbox().send(new Message(child.id(), workflow, key, Message.INTERNAL, now, now, payload));
+            write.run();
+        });
+    }
+}
