@@ -61,8 +61,15 @@ public class Checkout {
         throw new IllegalArgumentException("the customer has no address");
     }
 
-    /** Adds many runs that fail, many that wait for their next attempt, and one that hangs. */
+    @Workflow
+    void track(@Key String parcel) {
+        Workflows.publish("at the depot, password=" + Shop.SECRET);
+        Workflows.sleep(Duration.ofDays(1));
+    }
+
+    /** Adds many runs that fail, many that wait for their next attempt, one that hangs and one that publishes. */
     private String trouble() {
+        Workflows.start(() -> track("parcel"));
         IntStream.range(0, 55).forEach(i -> Workflows.start(() -> mail("mail-" + i)));
         IntStream.range(0, 20).forEach(i -> Workflows.start(() -> transfer("transfer-" + i)));
         Workflows.start(() -> label("hanging"));

@@ -32,7 +32,10 @@ public final class RunTexts {
             case QUEUED -> "queued since " + due;
             case STRANDED -> "has no live owner";
             case SLEEPING -> waiting ? until : "in a sleep";
-            case RECEIVING -> summary.step().isEmpty() ? "for a child run" : ("for the message " + summary.step() + " " + until).strip();
+            case RECEIVING ->
+                summary.step().isEmpty()
+                        ? "for a child run"
+                        : ("for the message " + summary.step() + " " + until).strip();
             case RETRYING ->
                 "attempt " + summary.attempt() + " of " + summary.step() + " has failed"
                         + (waiting ? ", next " + due : "");

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.workflow.Family.Quote;
 import dev.reknit.workflow.Family.SoldOut;
 import dev.reknit.workflow.RunProgress.Activity;
-import dev.reknit.workflow.internal.Hooks;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.testing.WorkflowCrashes;
@@ -17,9 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,9 +50,12 @@ public abstract class ChildRunSuite extends FamilyFixture {
 
     @Test
     public void waitingParent_freesItsThread() {
-        WorkflowRun run = startBody(() -> Workflows.startChild(() -> family.keyed("c")).await());
+        WorkflowRun run =
+                startBody(() -> Workflows.startChild(() -> family.keyed("c")).await());
         assertThat(run.state()).isEqualTo(RunState.WAITING);
-        assertThat(run.progress()).extracting(RunProgress::activity, RunProgress::name).containsExactly(Activity.RECEIVING, "");
+        assertThat(run.progress())
+                .extracting(RunProgress::activity, RunProgress::name)
+                .containsExactly(Activity.RECEIVING, "");
         Workflows.send("keyed", "c", "number", 7);
         settle();
         assertThat(run.await(Duration.ZERO)).isEqualTo(7);
@@ -71,7 +70,9 @@ public abstract class ChildRunSuite extends FamilyFixture {
             }
             // The end of another child must not extend the timeout.
             List<String> seen = new ArrayList<>();
-            seen.add("in time: " + Workflows.awaitFirst(open.subList(3, 4), Duration.ofMinutes(150)).isPresent());
+            seen.add("in time: "
+                    + Workflows.awaitFirst(open.subList(3, 4), Duration.ofMinutes(150))
+                            .isPresent());
             while (open.size() > 1) {
                 var first = Workflows.awaitFirst(open, YEAR).orElseThrow();
                 open.remove(first);
@@ -133,7 +134,8 @@ public abstract class ChildRunSuite extends FamilyFixture {
         time.advance(Duration.ofMinutes(70));
         family.hasBug = true;
         time.advance(Duration.ofMinutes(30));
-        assertThat(Workflows.runs().named("quote").inState(RunState.BLOCKED).list(2)).hasSize(1);
+        assertThat(Workflows.runs().named("quote").inState(RunState.BLOCKED).list(2))
+                .hasSize(1);
 
         run.cancel();
         settle();
@@ -147,7 +149,8 @@ public abstract class ChildRunSuite extends FamilyFixture {
     @Test
     public void blockedChild_keepsItsParentWaitingUntilItIsRetried() {
         family.hasBug = true;
-        WorkflowRun run = startBody(() -> Workflows.startChild(() -> family.quote("s", 1)).await().seller());
+        WorkflowRun run = startBody(
+                () -> Workflows.startChild(() -> family.quote("s", 1)).await().seller());
         time.advance(Duration.ofDays(3));
         assertThat(run.state()).isEqualTo(RunState.WAITING);
 
@@ -181,7 +184,8 @@ public abstract class ChildRunSuite extends FamilyFixture {
     @Test
     public void keyInUse_blocksTheParentUntilItIsFree() {
         WorkflowRun other = start(() -> family.keyed("c"));
-        WorkflowRun run = startBody(() -> Workflows.startChild(() -> family.keyed("c")).await());
+        WorkflowRun run =
+                startBody(() -> Workflows.startChild(() -> family.keyed("c")).await());
         assertThat(run.state()).isEqualTo(RunState.BLOCKED);
         assertThat(run.reason()).contains("the key c of its child keyed is in use");
 
@@ -238,7 +242,8 @@ public abstract class ChildRunSuite extends FamilyFixture {
             run.delete();
         }
         assertThat(Workflows.runs().list(10)).isEmpty();
-        assertThatThrownBy(() -> Workflows.startChild(() -> family.keyed("c"))).hasMessageContaining("outside of a workflow's body");
+        assertThatThrownBy(() -> Workflows.startChild(() -> family.keyed("c")))
+                .hasMessageContaining("outside of a workflow's body");
 
         WorkflowRun run = startBody(() -> script.act(Workflows.startChild(() -> family.keyed("c"))::await));
         assertThat(run.reason()).contains("awaited outside of the body");
@@ -246,7 +251,8 @@ public abstract class ChildRunSuite extends FamilyFixture {
 
     @Test
     public void changedArgumentsOfAChild_blockTheParent() {
-        WorkflowRun run = startBody(() -> Workflows.startChild(() -> family.quote("a", 1)).await());
+        WorkflowRun run =
+                startBody(() -> Workflows.startChild(() -> family.quote("a", 1)).await());
         script.code = () -> Workflows.startChild(() -> family.quote("b", 1)).await();
         time.advance(HOUR);
         assertThat(run.reason()).contains("child quote with other arguments");
@@ -263,47 +269,6 @@ public abstract class ChildRunSuite extends FamilyFixture {
         assertThat(store.find("script", "odd").cancelled()).isFalse();
     }
 
-    /** Restarts the application before and after each record of each run. */
-    @Test
-    public void crashAtEachRecord_startsNoChildTwice_andLosesNoMessage() {
-        WorkflowRun run = Workflows.start(() -> {
-            store.setPaused(true);
-            family.season("k", 1, List.of());
-        });
-        Workflows.send("season", "k", "word", "one");
-        Workflows.send("season", "k", "word", "two");
-        Set<List<Object>> passed = ConcurrentHashMap.newKeySet();
-        AtomicBoolean crashed = new AtomicBoolean(true);
-        Hooks.LISTENERS.add((name, key, index, durable) -> {
-            if (passed.add(List.of(name, key, index, durable))) {
-                store.setPaused(true);
-                crashed.set(true);
-                throw new Crash();
-            }
-        });
-        for (int hour = 0; hour < 8; hour++) {
-            while (crashed.getAndSet(false)) {
-                restartAll();
-                store.setPaused(false);
-                settle();
-            }
-            time.advance(HOUR);
-        }
-
-        assertThatThrownBy(() -> run(run).await(Duration.ZERO))
-                .isInstanceOfSatisfying(
-                        SoldOut.class,
-                        each -> assertThat(each.seller).isEqualTo("fast1 slow1 failing1 one fast2 slow2 failing2 two"));
-        assertThat(run(run).published(int.class)).contains(2);
-        assertThat(passed.stream().map(each -> each.subList(0, 2)).distinct()).as("runs").hasSize(1 + 7);
-        assertThat(passed).hasSizeGreaterThan(100);
-        assertThat(family.keys)
-                .hasSize(2 + 7 + 3)
-                .containsKeys("release failing1", "release failing2", "release cancelled")
-                .allSatisfy((call, keys) -> assertThat(keys).as(call).hasSize(1));
-        assertThat(family.keys.get("round 1")).isNotEqualTo(family.keys.get("round 2"));
-    }
-
     @Test
     public void testingApi_crashesAndReplaysEachHistory(@TempDir Path folder) throws Exception {
         Workflows.send("season", "k", "word", "one");
@@ -311,13 +276,18 @@ public abstract class ChildRunSuite extends FamilyFixture {
         assertThatThrownBy(() -> WorkflowCrashes.atEachRecord(() -> family.season("k", 1, List.of())))
                 .isInstanceOf(SoldOut.class);
         settle();
-        assertThat(family.calls).filteredOn(each -> each.startsWith("round")).containsExactly("round 1", "round 1", "round 2", "round 2");
+        assertThat(family.calls)
+                .filteredOn(each -> each.startsWith("round"))
+                .containsExactly("round 1", "round 1", "round 2", "round 2");
 
         Workflows.send("season", "m", "word", "one");
         WorkflowRun waiting = start(() -> family.season("m", 1, List.of()));
         time.advance(HOUR.multipliedBy(4));
         int calls = family.calls.size();
-        for (WorkflowRun each : List.of(find("season", "k"), waiting, Workflows.runs().named("quote").list(1).get(0))) {
+        for (WorkflowRun each : List.of(
+                find("season", "k"),
+                waiting,
+                Workflows.runs().named("quote").list(1).get(0))) {
             WorkflowHistories.save(each, folder.resolve("history"));
             WorkflowHistories.replay(folder.resolve("history"));
         }

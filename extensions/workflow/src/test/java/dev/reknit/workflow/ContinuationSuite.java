@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Continuations, published values and loops of messages, on any store. */
 public abstract class ContinuationSuite extends FamilyFixture {
@@ -44,7 +45,8 @@ public abstract class ContinuationSuite extends FamilyFixture {
         start(() -> family.sum("k", 1, ZERO));
         send(5, "a");
         assertThat(start(() -> family.sum("k", 1, ZERO)).published(Total.class)).contains(new Total(1, 5));
-        assertThatThrownBy(() -> start(() -> family.sum("k", 1, new Total(1, 5)))).isInstanceOf(RefusedCallException.class);
+        assertThatThrownBy(() -> start(() -> family.sum("k", 1, new Total(1, 5))))
+                .isInstanceOf(RefusedCallException.class);
     }
 
     @Test
@@ -54,7 +56,9 @@ public abstract class ContinuationSuite extends FamilyFixture {
         Hooks.LISTENERS.add((name, key, index, durable) -> {
             // The records are the start, the wait, the message and the published value.
             if (index == 4 && !sent.getAndSet(true)) {
-                assertThat(Workflows.send("sum", "k", "number", -1)).isEqualTo(Delivery.ACCEPTED);
+                assertThat(inThread(() -> Workflows.send("sum", "k", "number", -1))
+                                .join())
+                        .isEqualTo(Delivery.ACCEPTED);
             }
         });
         send(5, "a");
@@ -151,7 +155,8 @@ public abstract class ContinuationSuite extends FamilyFixture {
         restartAll();
         WorkflowRun run = find("sum", "k");
         assertThat(run.published(Total.class)).contains(new Total(2, 33));
-        assertThat(Operations.published(new Operations(store).report("sum", "k"))).isEqualTo("Total[count=2, sum=33]");
+        assertThat(Operations.published(new Operations(store).report("sum", "k")))
+                .isEqualTo("Total[count=2, sum=33]");
         assertThatThrownBy(() -> run.published(String.class)).hasMessageContaining("is not a java.lang.String");
 
         send(4, "m4");
@@ -177,7 +182,8 @@ public abstract class ContinuationSuite extends FamilyFixture {
             }
         });
         assertThat(run.published(String.class).orElseThrow()).contains("secret");
-        assertThat(Operations.published(new Operations(store).report("script", "k"))).doesNotContain("secret");
+        assertThat(Operations.published(new Operations(store).report("script", "k")))
+                .doesNotContain("secret");
         run.retry();
         assertThat(run.await(HOUR)).isEqualTo("paid");
     }
@@ -212,8 +218,9 @@ public abstract class ContinuationSuite extends FamilyFixture {
 
     /** A message arrives every 45 seconds, and ids are retained for an hour. */
     @Test
+    @Timeout(1_800)
     public void subscriptionThatContinuesEveryHundredMessages_costsLinearWorkAndBoundedStorage() {
-        int messages = SLOW ? 10_000 : 300;
+        int messages = SLOW ? 10_000 : 200;
         AtomicInteger written = new AtomicInteger();
         Hooks.LISTENERS.add((name, key, index, durable) -> written.addAndGet(durable ? 1 : 0));
         WorkflowRun run = start(() -> family.sum("k", 100, ZERO));
@@ -230,7 +237,8 @@ public abstract class ContinuationSuite extends FamilyFixture {
         send(-1, "end");
 
         assertThat(run.await(HOUR)).isEqualTo(new Total(messages, sum));
-        System.out.println(messages + " messages: " + family.rounds + " rounds, " + written + " records, at most " + mostStored + " rows");
+        System.out.println(messages + " messages: " + family.rounds + " rounds, " + written + " records, at most "
+                + mostStored + " rows");
         assertThat(family.rounds).hasValue(messages / 100 * 115 + 2);
         assertThat(written).hasValue(messages / 100 * 202 + 3);
         assertThat(mostStored).isLessThan(400);

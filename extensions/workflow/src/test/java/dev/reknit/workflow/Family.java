@@ -112,7 +112,10 @@ final class Family {
         var slow = Workflows.startChild(() -> quote("slow" + round, 2));
         var fast = Workflows.startChild(() -> quote("fast" + round, 1));
         var failing = Workflows.startChild(() -> quote("failing" + round, -3));
-        seen.add(Workflows.awaitFirst(List.of(slow, fast), YEAR).orElseThrow().await().seller());
+        seen.add(Workflows.awaitFirst(List.of(slow, fast), YEAR)
+                .orElseThrow()
+                .await()
+                .seller());
         seen.add(slow.await().seller());
         try {
             failing.await();
@@ -129,7 +132,7 @@ final class Family {
         return Workflows.continueWith(() -> season(key, round + 1, seen));
     }
 
-    @Workflow(name = "plan")
+    @Workflow(name = "plan", failOn = SoldOut.class)
     String plan(@Key String key, int rounds) {
         hold("plan " + rounds);
         Workflows.sleep(HOUR);

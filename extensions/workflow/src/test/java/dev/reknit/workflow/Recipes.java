@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A schedule, a child run and a fan-out, as the manual shows them. */
+/** The schedule of the manual, and child runs as the manual of earlier releases built them. */
 final class Recipes {
     final List<Instant> reports = new CopyOnWriteArrayList<>();
     final List<String> converted = new CopyOnWriteArrayList<>();

@@ -69,7 +69,10 @@ final class PostgresInbox implements RunStore.Inbox {
     public Delivery send(Message message) {
         PostgresRunStore.checkKey(message.name(), message.key());
         createTable();
-        StepRows.Sealed payload = payloads.seal(message.name(), message.id(), StepRows.MESSAGE, message.payload());
+        // Only the message of a cancelled child is empty. An operator who abandons that child may have no keys.
+        StepRows.Sealed payload = message.payload().length == 0
+                ? new StepRows.Sealed("", message.payload())
+                : payloads.seal(message.name(), message.id(), StepRows.MESSAGE, message.payload());
         return transactions.isActive()
                 ? transactions.join(false, connection -> insert(connection, message, payload, false))
                 : runs.call("send a message", (connection, again) -> insert(connection, message, payload, again));
@@ -140,7 +143,11 @@ final class PostgresInbox implements RunStore.Inbox {
         String sql = "update reknit_message set name = name || ?, topic = ?, expires = ?, fresh = false, key_id = '',"
                 + " payload = '' where store = ? and id = any (array(select unnest(?)::uuid))";
         Object[] parameters = {
-            Message.RETIRED, Message.INTERNAL, expires, store, ids.stream().map(UUID::toString).toArray(String[]::new)
+            Message.RETIRED,
+            Message.INTERNAL,
+            expires,
+            store,
+            ids.stream().map(UUID::toString).toArray(String[]::new)
         };
         runs.call("retire messages", (connection, again) -> Sql.update(connection, sql, parameters));
     }

@@ -285,7 +285,10 @@ public final class PostgresRunStore implements RunStore {
     public void truncate(StoredRun run, int version, int records, Set<UUID> retired) {
         String sql = "with r as (update reknit_run set version = ?" + OWNED + " returning id),"
                 + " s as (delete from reknit_step where run = (select id from r) and number >= ?) select count(*) from r";
-        if (call("continue a run", (connection, again) -> Sql.number(connection, sql, version, run.id(), run.epoch(), records)) == 0) {
+        if (call(
+                        "continue a run",
+                        (connection, again) -> Sql.number(connection, sql, version, run.id(), run.epoch(), records))
+                == 0) {
             throw new FencedException(run);
         }
         inbox.retire(retired, now() + run.keep());
@@ -519,11 +522,10 @@ public final class PostgresRunStore implements RunStore {
 
     /** Returns the clauses that delete the runs {@code r}, their records, and their messages {@code m}. */
     private static String deletion(String condition, boolean withMessages) {
-        String messages =
-                ", m as (delete from reknit_message m using (select id, name, key, store from r union all"
-                        + " select id, name || '" + Message.RETIRED + "', key, store from r) r"
-                        + " where (m.name, m.key, m.store) = (r.name, r.key, r.store)"
-                        + " returning r.id as run, m.name, m.key, m.topic)";
+        String messages = ", m as (delete from reknit_message m using (select id, name, key, store from r union all"
+                + " select id, name || '" + Message.RETIRED + "', key, store from r) r"
+                + " where (m.name, m.key, m.store) = (r.name, r.key, r.store)"
+                + " returning r.id as run, m.name, m.key, m.topic)";
         return "with r as (delete from reknit_run where id = any (array(select id from reknit_run"
                 + " where store = ? and " + ENDED + " and " + condition + "))" + DURABLY
                 + " returning id, name, key, store),"

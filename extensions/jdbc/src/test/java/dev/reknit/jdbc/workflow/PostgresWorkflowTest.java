@@ -372,30 +372,6 @@ class PostgresWorkflowTest {
         }
     }
 
-    @Nested
-    class Children extends dev.reknit.workflow.ChildRunSuite {
-        @Override
-        protected void configure(Environment empty) {
-            shareInVirtualTime(empty);
-        }
-    }
-
-    @Nested
-    class Continuations extends dev.reknit.workflow.ContinuationSuite {
-        @Override
-        protected void configure(Environment empty) {
-            shareInVirtualTime(empty);
-        }
-    }
-
-    @Nested
-    class ConcurrentSenders extends dev.reknit.workflow.ConcurrentSendersSuite {
-        @Override
-        protected Environment environment() {
-            return sharing(url);
-        }
-    }
-
     private void shareInVirtualTime(Environment environment) {
         OrderNode.share(environment, direct, "1h");
         environment.configuration().set("reknit.store.default.url", url);

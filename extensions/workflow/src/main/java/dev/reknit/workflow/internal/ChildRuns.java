@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class ChildRuns {
     private static final String PREFIX = "child ";
     private static final Method AWAIT = Waits.api(ChildRun.class, "await");
-    private static final Method AWAIT_FIRST = Waits.api(Workflows.class, "awaitFirst", Collection.class, Duration.class);
+    private static final Method AWAIT_FIRST =
+            Waits.api(Workflows.class, "awaitFirst", Collection.class, Duration.class);
 
     private final Execution execution;
 
@@ -220,13 +221,12 @@ final class ChildRuns {
 
         private Execution.Outcome outcome(StoredRecord record) {
             int from = Waits.ID_BYTES + 1;
-            byte end = record.payload()[Waits.ID_BYTES];
-            if (end == ParentLink.CANCELLED) {
+            if (record.payload().length < from) {
                 throw new WorkflowException(
                         "The child " + key + " of " + workflow.name() + " was cancelled or abandoned", null);
             }
             try {
-                if (end == ParentLink.FAILED) {
+                if (record.payload()[Waits.ID_BYTES] == ParentLink.FAILED) {
                     Class<?> owner = workflow.method.getDeclaringClass();
                     return new Execution.Outcome(null, Failures.decode(record.payload(), from, workflow.values, owner));
                 }

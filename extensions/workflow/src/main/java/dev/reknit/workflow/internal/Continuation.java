@@ -82,7 +82,8 @@ final class Continuation {
         execution.checkCancel();
         Operation next = call.served().operation;
         StoredRun run = execution.run;
-        if (!next.name().equals(run.name()) || (next.hasKey() && !call.key(execution).equals(run.key()))) {
+        if (!next.name().equals(run.name())
+                || (next.hasKey() && !call.key(execution).equals(run.key()))) {
             throw execution.misfit("it continues with another workflow or key; use Workflows.startChild", null);
         }
         if (position > MAX_POSITION) {
@@ -119,7 +120,8 @@ final class Continuation {
         long now = execution.now();
         int kept = ParentLink.in(execution.records()) == null ? 1 : 2;
         int count = latest == null ? 1 : latest.attempt() + 1;
-        StoredRecord first = new StoredRecord(kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());
+        StoredRecord first =
+                new StoredRecord(kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());
         StoredRecord published = Published.carriedOver(execution.records(), kept + 1);
         Set<UUID> retired = execution.stored(this::obsoleteMessages);
         int index = execution.records().size();

@@ -243,7 +243,8 @@ final class Execution {
         }
         long resumptions = Math.min(run.epoch() - continuation.firstEpoch(), history.size());
         if (resumptions > MAX_RESUMPTIONS && !cancelled) {
-            throw block("it was resumed over " + MAX_RESUMPTIONS + " times; let a loop call Workflows.continueWith", null);
+            throw block(
+                    "it was resumed over " + MAX_RESUMPTIONS + " times; let a loop call Workflows.continueWith", null);
         }
         if (resumptions == MAX_RESUMPTIONS / 10) {
             engine.environment.publish(
@@ -357,7 +358,8 @@ final class Execution {
 
         StoredRecord last = record(0, Kind.END, bugs.origin(failure), 0, failure, payload);
         ParentLink parent = ParentLink.in(history.records());
-        boolean allowsRetry = state == RunState.FAILED && undos.isEmpty() && parent == null && !children.hasUnfinished();
+        boolean allowsRetry =
+                state == RunState.FAILED && undos.isEmpty() && parent == null && !children.hasUnfinished();
         long keep = allowsRetry ? Math.max(run.keep(), served.keepFailed) : run.keep();
         announce(last.index(), false);
         SimulatedRuns simulated = engine.simulated;

@@ -167,7 +167,8 @@ public final class Operations implements WorkflowsMXBean {
     /** Returns the text of the value that a run has last published; null if there is none. */
     public static @Nullable String published(Report report) {
         return report.records().stream()
-                .filter(each -> each.entry().kind().equals(Kind.PATCH.name()) && each.entry().name().equals(Published.NAME))
+                .filter(each -> each.entry().kind().equals(Kind.PATCH.name())
+                        && each.entry().name().equals(Published.NAME))
                 .map(Detail::message)
                 .reduce(null, (earlier, later) -> later);
     }
@@ -225,7 +226,9 @@ public final class Operations implements WorkflowsMXBean {
                 .toList();
         int last = body.size() - 1;
         while (last > 0
-                && (body.get(last).kind() == Kind.CLOCK || body.get(last).kind() == Kind.BLOCK || Published.is(body.get(last)))) {
+                && (body.get(last).kind() == Kind.CLOCK
+                        || body.get(last).kind() == Kind.BLOCK
+                        || Published.is(body.get(last)))) {
             last--;
         }
         if (last <= 0

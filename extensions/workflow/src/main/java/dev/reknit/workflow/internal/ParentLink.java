@@ -10,15 +10,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parent of a child run, as the child's second record names it. That record is a patch, so a process of an earlier
  * release, which would not notify the parent, leaves the run to the others. Its position is negative, so no release
- * retries a failed child, on whose failure the parent may have acted. The name is not encrypted, so an operator needs
- * no encryption key to abandon a child.
+ * retries a failed child, on whose failure the parent may have acted. Neither its name nor an empty message is
+ * encrypted, so an operator needs no encryption key to abandon a child.
  */
 record ParentLink(String workflow, String key) {
-    /** The first byte of the message to the parent. The payload of the child's last record follows. */
-    static final byte DONE = 0;
-
+    /**
+     * The first byte of the message to the parent, which the payload of the child's last record follows. The message of
+     * a cancelled child is empty.
+     */
     static final byte FAILED = 1;
-    static final byte CANCELLED = 2;
+
+    private static final byte DONE = 0;
 
     private static final String PREFIX = "parent ";
     private static final char SEPARATOR = '\t';
@@ -43,9 +45,12 @@ record ParentLink(String workflow, String key) {
 
     /** Runs the write that ends a child, and sends the outcome to its parent in the same commit. */
     void end(RunStore store, StoredRun child, RunState state, byte[] outcome, Runnable write) {
-        byte end = state == RunState.DONE ? DONE : state == RunState.FAILED ? FAILED : CANCELLED;
-        byte[] payload =
-                ByteBuffer.allocate(1 + outcome.length).put(end).put(outcome).array();
+        byte[] payload = state == RunState.CANCELLED
+                ? new byte[0]
+                : ByteBuffer.allocate(1 + outcome.length)
+                        .put(state == RunState.DONE ? DONE : FAILED)
+                        .put(outcome)
+                        .array();
         long now = store.now();
         StoredRun parent = store.find(workflow, key);
         if (parent == null || parent.state().hasEnded()) {

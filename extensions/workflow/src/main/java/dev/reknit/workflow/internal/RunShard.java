@@ -155,7 +155,8 @@ final class RunShard implements StoreChoice {
     /** Returns whether a message with the same id is stored, or was retired. */
     boolean hasLetter(RunStore.Message message) {
         String retired = FolderRunStore.id(message.name() + RunStore.Message.RETIRED, message.key());
-        return letters.getOrDefault(FolderRunStore.id(message.name(), message.key()), Map.of()).containsKey(message.id())
+        return letters.getOrDefault(FolderRunStore.id(message.name(), message.key()), Map.of())
+                        .containsKey(message.id())
                 || letters.getOrDefault(retired, Map.of()).containsKey(message.id());
     }
 

@@ -32,7 +32,8 @@ final class Waits {
     private static final String SLEEP = "Workflows.sleep";
     private static final String DEADLINE = "Workflows.awaitFirst";
     private static final Method SLEEP_METHOD = api(Workflows.class, "sleep", Duration.class);
-    private static final Method RECEIVE_METHOD = api(Workflows.class, "receive", String.class, Class.class, Duration.class);
+    private static final Method RECEIVE_METHOD =
+            api(Workflows.class, "receive", String.class, Class.class, Duration.class);
 
     private final Execution execution;
     private final Operation workflow;

@@ -216,6 +216,11 @@ class PagesTest {
                                     "process " + shop.process().pid());
                 });
                 browser.submit("search", "preorder-2").click("preorder-2").shows("1 message is unread", "gift wrap");
+                browser.click("All runs")
+                        .shows("newest first")
+                        .submit("search", "parcel")
+                        .click("parcel");
+                browser.shows("Published: at the depot").lacks(Shop.SECRET);
                 browser.click("Methods")
                         .shows("Checkout.transfer")
                         .lacks("RunShard")

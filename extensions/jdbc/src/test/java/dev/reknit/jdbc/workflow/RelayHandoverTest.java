@@ -1,0 +1,217 @@
+package dev.reknit.jdbc.workflow;
+
+import static dev.reknit.jdbc.Instance.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.reknit.cli.Reknit;
+import dev.reknit.launcher.ChildJvm;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.workflow.Delivery;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.WorkflowRun;
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.Engines;
+import dev.reknit.workflow.internal.Registration;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** A parent, its child and a continued run meet copies of their store, and processes of earlier releases. */
+@EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+@Timeout(1_800)
+@Tag("integration")
+class RelayHandoverTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** The exit code of the build script in a checkout without the release's commit. */
+    private static final int NO_HISTORY = 3;
+
+    private static PostgresServer server;
+
+    private final String url = server.newSchemaUrl();
+
+    @BeforeAll
+    static void startServer() throws Exception {
+        server = new PostgresServer("fsync=off");
+    }
+
+    @AfterAll
+    static void stopServer() {
+        server.close();
+    }
+
+    /** The new application, which executes nothing until it is resumed. */
+    private static final class Application implements AutoCloseable {
+        final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+        final Environment.Binding binding = environment.bind();
+        final Consumer<String> relay = RelayNode.make("Relay");
+        final Registration registration;
+
+        Application(Object place) {
+            if (place instanceof Path) {
+                environment.configuration().set("reknit.store.default.folder", place.toString());
+            } else {
+                RelayNode.share(environment, place.toString());
+            }
+            registration = Engines.register(relay);
+        }
+
+        @Override
+        public void close() {
+            try (binding) {
+                Stores.of(environment).close();
+                LeaseRegistry.of(environment).close();
+            }
+        }
+    }
+
+    private static WorkflowRun find(String name, String key) {
+        return Workflows.find(name, key).orElseThrow();
+    }
+
+    /** Leaves a parent that waits for its child, and a run that has continued once. */
+    private static void fill(Object place) {
+        try (Application application = new Application(place)) {
+            application.relay.accept("k");
+            Workflows.send("laps", "k", "baton", "first", "1");
+            application.registration.resume();
+            await(() -> Workflows.find("leg", "k").isPresent()
+                    && find("laps", "k").published(String.class).isPresent()
+                    && Stream.of("relay", "leg", "laps")
+                            .map(each -> find(each, "k"))
+                            .allMatch(each -> each.progress().until().isPresent() && each.state() == RunState.WAITING));
+        }
+    }
+
+    private static void sendBatons() {
+        assertThat(Workflows.send("laps", "k", "baton", "first", "1")).isEqualTo(Delivery.DUPLICATE);
+        Workflows.send("laps", "k", "baton", "second", "2");
+        Workflows.send("leg", "k", "baton", "child");
+    }
+
+    private static void checkOutcomes() {
+        assertThat(find("relay", "k").await(PATIENCE)).isEqualTo("relay of child (new)");
+        assertThat(find("laps", "k").await(PATIENCE)).isEqualTo("second (new)");
+    }
+
+    private static String reknit(Object... arguments) {
+        StringWriter printed = new StringWriter();
+        PrintWriter out = new PrintWriter(printed, true);
+        String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
+        assertThat(Reknit.run(out, out, words)).as("%s", printed).isZero();
+        return printed.toString();
+    }
+
+    @Test
+    void runs_areShownAndCompleted_afterTheirStoreHasMovedThereAndBack(@TempDir Path root) {
+        Path first = root.resolve("first");
+        Path last = root.resolve("last");
+        String shared = url + "#shared";
+        fill(first);
+        reknit("copy", first, shared, "--shared", "--move");
+        checkShown(shared);
+        reknit("copy", shared, last, "--move");
+        checkShown(last);
+        try (Application application = new Application(last)) {
+            sendBatons();
+            application.registration.resume();
+            checkOutcomes();
+        }
+    }
+
+    private static void checkShown(Object place) {
+        assertThat(reknit("runs", place, "show", "laps", "k"))
+                .contains("Published: after first (new)", "continuation")
+                .doesNotContain("UNREAD");
+        assertThat(reknit("runs", place, "show", "laps", "k", "--json"))
+                .contains("\"published\":\"after first (new)\"");
+        assertThat(reknit("runs", place, "show", "relay", "k")).contains("waiting: for a child run", "child leg");
+        assertThat(reknit("runs", place, "show", "leg", "k"))
+                .contains("parent relay")
+                .doesNotContain("undo");
+    }
+
+    @Test
+    void childThatTheCommandLineAbandons_endsTheWaitOfItsParent() {
+        fill(url);
+        reknit("runs", url + "#shared", "abandon", "leg", "k");
+        try (Application application = new Application(url)) {
+            application.registration.resume();
+            await(() -> find("relay", "k").state() == RunState.FAILED);
+            assertThat(find("relay", "k").reason()).contains("The child k of leg was cancelled or abandoned");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"965233e2", "5b2a88de"})
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void processOfARelease_leavesChildrenAndContinuedRunsToTheNewOnes(String release) throws Exception {
+        String classPath = releasedClassPath(release);
+        JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url));
+        fill(url);
+        Process old = ChildJvm.java()
+                .classPath(classPath)
+                .main(RelayNode.class, url)
+                .redirectOutput(Redirect.INHERIT)
+                .redirectError(Redirect.INHERIT)
+                .start();
+        try (Application application = new Application(url)) {
+            String records = "select count(*) from reknit_step s join reknit_run r on r.id = s.run where r.key = 'k'";
+            long written = sql.queryForObject(records, Long.class);
+            sql.update("update reknit_run set epoch = 100 where key = 'k'");
+            sendBatons();
+            await(() -> sql.queryForObject("select count(*) from reknit_run where epoch > 102", Long.class) == 2);
+            assertThat(sql.queryForObject(records, Long.class)).isEqualTo(written);
+            assertThat(find("leg", "early").await(PATIENCE)).isEqualTo("plain (old)");
+
+            application.registration.resume();
+            checkOutcomes();
+            Workflows.send("leg", "late", "baton", "plain");
+            assertThat(find("leg", "late").await(PATIENCE)).isIn("plain (old)", "plain (new)");
+        } finally {
+            old.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Returns the jars of a release, the classes of these tests, and their libraries. */
+    private static String releasedClassPath(String release) throws IOException, InterruptedException {
+        Process build = new ProcessBuilder("../../.ci/build-release", release)
+                .redirectError(Redirect.INHERIT)
+                .start();
+        String checkout = build.inputReader().lines().reduce("", (earlier, last) -> last);
+        assumeTrue(build.waitFor() != NO_HISTORY);
+        assertThat(build.exitValue()).isZero();
+        Stream<String> released = Stream.concat(
+                        Stream.of("policies", "state", "store", "backup", "shipping", "durable")
+                                .map(each -> "runtime/" + each),
+                        Stream.of("annotations", "weaver", "extensions/workflow", "extensions/jdbc"))
+                .map(module -> checkout + "/" + module + "/target/*");
+        Stream<String> others = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(each -> Path.of(each).getFileName().toString().matches("test-classes|(?!reknit).*\\.jar"));
+        return Stream.concat(released, others).collect(Collectors.joining(File.pathSeparator));
+    }
+}
