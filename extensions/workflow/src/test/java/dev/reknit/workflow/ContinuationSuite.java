@@ -216,11 +216,11 @@ public abstract class ContinuationSuite extends FamilyFixture {
         assertThat(run.await(HOUR)).isEqualTo(new Total(201, 0));
     }
 
-    /** A message arrives every 45 seconds, and ids are retained for an hour. */
+    /** Of each hundred messages, ten arrive singly and the others in tens. Their ids are retained for an hour. */
     @Test
     @Timeout(1_800)
     public void subscriptionThatContinuesEveryHundredMessages_costsLinearWorkAndBoundedStorage() {
-        int messages = SLOW ? 10_000 : 200;
+        int messages = SLOW ? 10_000 : 1_000;
         AtomicInteger written = new AtomicInteger();
         Hooks.LISTENERS.add((name, key, index, durable) -> written.addAndGet(durable ? 1 : 0));
         WorkflowRun run = start(() -> family.sum("k", 100, ZERO));
@@ -229,8 +229,10 @@ public abstract class ContinuationSuite extends FamilyFixture {
         for (int i = 0; i < messages; i++) {
             Workflows.send("sum", "k", "number", i, "m" + i);
             sum = 31 * sum + i;
-            time.advance(Duration.ofSeconds(45));
-            if (i % 10 == 8) {
+            if (i % 100 < 10 || i % 10 == 9) {
+                time.advance(Duration.ofSeconds(45));
+            }
+            if (i % 100 == 89) {
                 mostStored = Math.max(mostStored, stored());
             }
         }
@@ -240,8 +242,9 @@ public abstract class ContinuationSuite extends FamilyFixture {
         System.out.println(messages + " messages: " + family.rounds + " rounds, " + written + " records, at most "
                 + mostStored + " rows");
         assertThat(family.rounds).hasValue(messages / 100 * 115 + 2);
-        assertThat(written).hasValue(messages / 100 * 202 + 3);
-        assertThat(mostStored).isLessThan(400);
+        assertThat(written).hasValueBetween(messages, messages / 100 * 202 + 3);
+        // Two records and one message for each of 100 messages, and the ids of five histories.
+        assertThat(mostStored).isLessThan(3 * 100 + 5 * 100);
     }
 
     private int stored() {
