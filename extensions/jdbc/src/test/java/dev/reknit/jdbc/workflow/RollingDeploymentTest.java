@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.Instance;
+import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.runtime.Environment;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.DeployedNode;
@@ -182,7 +183,9 @@ class RollingDeploymentTest {
     private void awaitUnderTime(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();
-            schema.sql.update("update reknit_lease set expires = expires + 300000 where expires > 0");
+            schema.sql.update(
+                    "update reknit_lease set expires = expires + 300000 where expires > 0 and expires < ?",
+                    Leases.FENCED);
             schema.advance(Duration.ofMinutes(5));
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
         }
