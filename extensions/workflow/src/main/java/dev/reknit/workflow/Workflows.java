@@ -1,6 +1,5 @@
 package dev.reknit.workflow;
 
-import dev.reknit.workflow.internal.BodyCalls;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Registration;
 import java.time.Duration;
@@ -61,12 +60,12 @@ public final class Workflows {
      * @param call of one workflow method of the same store. A key that is in use blocks the parent
      */
     public static <T extends @Nullable Object> ChildRun<T> startChild(Callable<T> call) {
-        return BodyCalls.startChild(call);
+        return Engines.startChild(call);
     }
 
     /** Like {@link #startChild(Callable)}, for a workflow without a result. */
     public static ChildRun<@Nullable Void> startChild(Call call) {
-        return BodyCalls.<@Nullable Void>startChild(() -> {
+        return Engines.<@Nullable Void>startChild(() -> {
             call.run();
             return null;
         });
@@ -78,7 +77,7 @@ public final class Workflows {
      * @return the child that has ended first, whose {@link ChildRun#await} no longer waits; empty after the timeout
      */
     public static <C extends ChildRun<?>> Optional<C> awaitFirst(Collection<C> children, Duration timeout) {
-        return BodyCalls.awaitFirst(children, timeout);
+        return Engines.awaitFirst(children, timeout);
     }
 
     /**
@@ -88,7 +87,7 @@ public final class Workflows {
      * @param value of any type that a step can return
      */
     public static void publish(Object value) {
-        BodyCalls.publish(value);
+        Engines.publish(value);
     }
 
     /**
@@ -101,7 +100,7 @@ public final class Workflows {
      */
     @SuppressWarnings("TypeParameterUnusedInFormals") // Nothing is returned.
     public static <T> T continueWith(Call call) {
-        throw BodyCalls.continueWith(call);
+        throw Engines.continueWith(call);
     }
 
     /** Waits in a workflow's body. The due time survives restarts. */

@@ -11,6 +11,7 @@ import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Simulation;
+import dev.reknit.workflow.ChildRun;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunSelection;
 import dev.reknit.workflow.WorkflowRun;
@@ -19,6 +20,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -278,7 +281,31 @@ public final class Engines {
         return execution != null && !execution.isLive();
     }
 
-    static Execution body(String method) {
+    /** Implements {@link Workflows#startChild}. */
+    public static <T extends @Nullable Object> ChildRun<T> startChild(Callable<T> call) {
+        return body("startChild").children.start(call);
+    }
+
+    /** Implements {@link Workflows#awaitFirst}. */
+    public static <C extends ChildRun<?>> Optional<C> awaitFirst(Collection<C> children, Duration timeout) {
+        return body("awaitFirst").children.awaitFirst(children, timeout);
+    }
+
+    /** Implements {@link Workflows#publish}. */
+    public static void publish(Object value) {
+        Execution execution = body("publish");
+        Published.publish(
+                execution,
+                execution.workflow,
+                Objects.requireNonNull(value, "The published value is null. Publish a value, such as a string"));
+    }
+
+    /** Implements {@link Workflows#continueWith}, and returns the error that the caller must throw. */
+    public static Error continueWith(Workflows.Call call) {
+        return body("continueWith").continuation.request(call);
+    }
+
+    private static Execution body(String method) {
         Execution execution = Execution.current();
         if (execution == null) {
             throw new Misuse.Place("Workflows." + method
