@@ -109,6 +109,16 @@ class MockedStepsTest {
             return payment;
         }
 
+        @Workflow
+        String repeat(@Key String order, String earlier) {
+            String payment = bank.charge(order);
+            Workflows.sleep(DAY);
+            if (earlier.isEmpty()) {
+                Workflows.continueWith(() -> repeat(order, payment));
+            }
+            return earlier + payment;
+        }
+
         @Step
         String charge(String order) {
             return bank.charge(order);
@@ -190,6 +200,11 @@ class MockedStepsTest {
         assertThat(serve(bank(MockMakers.INLINE)).indirect("A")).isEqualTo("p1");
         verify(mailer).mail("ann");
         verify(mailer).mail("bob");
+    }
+
+    @Test
+    void continuation_callsTheStubAgain() throws IOException {
+        assertThat(serve(bank(MockMakers.INLINE)).repeat("A", "")).isEqualTo("p1p2");
     }
 
     @Test

@@ -75,6 +75,21 @@ public abstract class ResumptionSuite extends VirtualTimeFixture {
         }
     }
 
+    final class Parent extends Steps {
+        @Workflow(name = "order")
+        void order(@Key String id) {
+            Workflows.startChild(this::child);
+            if (Workflows.patched("screening")) {
+                note("screen");
+            }
+        }
+
+        @Workflow
+        int child() {
+            return 0;
+        }
+    }
+
     final class Switched extends Steps {
         private final boolean enabled;
 
@@ -124,6 +139,15 @@ public abstract class ResumptionSuite extends VirtualTimeFixture {
             assertThat(calls).containsExactly("reserve", "screen", "ship");
         }
         assertThat(events.withCode(WorkflowCode.WORKFLOW_PATCH_SKIPPED)).isEmpty();
+    }
+
+    @Test
+    public void patch_isTakenAfterAKillThatFollowsTheStartOfAChild() {
+        Parent code = deploy(new Parent());
+        kill(1, true, () -> code.order("k"));
+
+        deploy(code).order("k");
+        assertThat(calls).containsExactly("screen");
     }
 
     @Test

@@ -666,7 +666,7 @@ final class Execution {
     /** Appends a record in one commit with other writes, which get the action that appends it. */
     void appendTogether(StoredRecord record, Consumer<Runnable> writes) {
         announce(record.index(), false);
-        Runnable append = () -> cancelled = engine.store.record(run, record, RunState.RUNNING);
+        Runnable append = () -> cancelled = engine.store.record(run, record, RunState.RUNNING, served.patchMark);
         written(stored(() -> {
             engine.store.together(() -> writes.accept(append));
             return record;

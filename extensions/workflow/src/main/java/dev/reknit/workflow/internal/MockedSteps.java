@@ -36,8 +36,8 @@ final class MockedSteps {
     private final @Nullable MockitoAccess mockito;
     private final Map<Method, Integer> calls = new HashMap<>();
 
-    /** A call of a method, which the calls of that method in the run number. */
-    private record Call(UUID run, Method method, int number) {}
+    /** The call of a method with a number, in the history of a run that follows some earlier records. */
+    private record Call(UUID run, long earlierRecords, Method method, int number) {}
 
     MockedSteps(Execution execution, @Nullable MockitoAccess mockito) {
         this.execution = execution;
@@ -54,7 +54,7 @@ final class MockedSteps {
         try {
             return mockito.standIn(receiver, (method, arguments) -> {
                 Execution caller = Execution.current(); // A method reference may be invoked elsewhere.
-                return caller == null
+                return caller == null || caller.deferred != null
                         ? MockitoAccess.call(receiver, method, arguments)
                         : caller.mocks.step(receiver, method, arguments);
             });
@@ -114,7 +114,11 @@ final class MockedSteps {
     }
 
     private Call next(Method method) {
-        return new Call(execution.run.id(), method, calls.merge(method, 1, Integer::sum));
+        return new Call(
+                execution.run.id(),
+                execution.continuation.earlierRecords(),
+                method,
+                calls.merge(method, 1, Integer::sum));
     }
 
     /** An operator's retry repeats a stub that has failed after the latest record. */

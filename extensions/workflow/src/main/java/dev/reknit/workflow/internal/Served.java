@@ -124,8 +124,9 @@ final class Served {
 
     StoredRun newRun(String key, RunState state, long now, int claims) {
         int version = operation.workflow().version();
+        String mark = claims == 0 ? "" : patchMark;
         return new StoredRun(
-                operation.name(), key, UUID.randomUUID(), version, state, now, now, keep, claims, claims, false, "");
+                operation.name(), key, UUID.randomUUID(), version, state, now, now, keep, claims, claims, false, mark);
     }
 
     /**
