@@ -172,7 +172,11 @@ final class ClassScan {
         for (String each : names) {
             byte[] classFile = place.read(each);
             RawClassFile raw = classFile == null ? null : new RawClassFile(classFile);
-            if (raw != null && raw.hasTextBeginning(STATE_OWNERS) && !raw.hasTextBeginning(Marks.WOVEN)) {
+            // The first test rules out most classes in one pass over their constants.
+            if (raw != null
+                    && raw.hasTextBeginning(Marks.PACKAGE)
+                    && raw.hasTextBeginning(STATE_OWNERS)
+                    && !raw.hasTextBeginning(Marks.WOVEN)) {
                 return true;
             }
         }

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class Place {
     private static final String SUFFIX = ".class";
     private static final int MAX_MISSES = 1_000;
+
+    /** The largest array that is allocated on the word of a jar's directory, which may be damaged. */
+    private static final int MAX_TRUSTED_SIZE = 1 << 20;
+
     private static final Place NOWHERE = new Place(null, null);
 
     private final @Nullable Path folder;
@@ -161,7 +165,13 @@ final class Place {
                 return null;
             }
             try (InputStream in = jar.getInputStream(entry)) {
-                return in.readAllBytes();
+                long size = entry.getSize();
+                if (size < 0 || size > MAX_TRUSTED_SIZE) {
+                    return in.readAllBytes();
+                }
+                // readAllBytes would inflate the class in chunks, and then copy them.
+                byte[] classFile = new byte[(int) size];
+                return in.readNBytes(classFile, 0, classFile.length) == size ? classFile : null;
             }
         } catch (IOException | RuntimeException unreadable) {
             return null;

@@ -5,7 +5,6 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,7 @@ final class DeferredResults {
             return SuspendFunction.of(method);
         }
         Class<?> type = method.getReturnType();
-        if (type == CompletionStage.class || type == CompletableFuture.class || type == Future.class) {
+        if (GuardedMethod.isStandardFuture(type)) {
             return null;
         }
         boolean named = !isPlain(type.getName()) && type.getTypeParameters().length > 0;

@@ -19,7 +19,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -69,14 +68,14 @@ public final class GuardedMethod implements Guarded {
         this.lookup = lookup;
         this.method = method;
         this.site = new Site(lookup.lookupClass(), describe(method));
-        this.keyParameter = findKey(method);
+        this.keyParameter = DeclaredAnnotations.keyParameter(method);
         this.declared = Declared.of(method, lookup.lookupClass());
         this.deferred = deferred;
         if (deferred == null && DeferredResults.isSuspend(method) && declared.isWoven()) {
             throw new IncompleteRuntimeException(
                     site + " is a suspend function. Put dev.reknit:reknit-kotlin on the class path", null);
         }
-        this.readsOnce = ReadOnce.isAnyReadOnce(method.getParameterTypes());
+        this.readsOnce = method.getParameterCount() > 0 && ReadOnce.isAnyReadOnce(method.getParameterTypes());
     }
 
     /** Returns whether the class declares a lambda within a method of this name. */
@@ -91,16 +90,6 @@ public final class GuardedMethod implements Guarded {
             hasLambdas = known;
         }
         return known;
-    }
-
-    static int findKey(Method method) {
-        Parameter[] parameters = method.getParameters();
-        for (int i = 0; i < parameters.length; i++) {
-            if (parameters[i].isAnnotationPresent(Key.class)) {
-                return i;
-            }
-        }
-        return -1;
     }
 
     /**
@@ -204,11 +193,13 @@ public final class GuardedMethod implements Guarded {
 
     /** Returns whether callers receive a future or publisher, even if the attempts are guarded as blocking. */
     public boolean returnsLater() {
-        Class<?> result = method.getReturnType();
-        return deferred != null
-                || result == CompletionStage.class
-                || result == CompletableFuture.class
-                || result == Future.class;
+        return deferred != null || isStandardFuture(method.getReturnType());
+    }
+
+    /** Returns whether a type is one of the JDK's three types of future, without loading the largest for any other. */
+    static boolean isStandardFuture(Class<?> type) {
+        return type == CompletionStage.class
+                || (Future.class.isAssignableFrom(type) && (type == Future.class || type == CompletableFuture.class));
     }
 
     @Override

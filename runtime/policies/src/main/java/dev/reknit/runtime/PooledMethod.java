@@ -213,7 +213,7 @@ public final class PooledMethod implements Guarded {
 
     @Override
     public int keyParameter() {
-        return GuardedMethod.findKey(method);
+        return DeclaredAnnotations.keyParameter(method);
     }
 
     @Override

@@ -82,14 +82,15 @@ public final class ClassRewriter extends ClassVisitor {
         this.type = plan.type();
         this.serialVersion = SerialVersion.toKeep(plan, index);
         this.plainReads = PlainReads.of(plan);
+        long stamp = plan.methods().isEmpty() ? 0 : Stamp.of(plan);
         for (MethodPlan each : plan.methods()) {
-            constants(each);
+            constants(each, stamp);
         }
         for (ClassPlan.FieldPlan each : plan.fields()) {
             String name = Names.redundantField(redundantFields.size());
             redundantFields.put(
                     each.field(),
-                    new Constant(name, Names.REDUNDANT_FIELD, each.field().name(), null, null));
+                    new Constant(name, Names.REDUNDANT_FIELD, each.field().name(), null));
         }
     }
 
@@ -168,16 +169,17 @@ public final class ClassRewriter extends ClassVisitor {
     public void makeDurable(String classes) {
         if (plan.durable() != null) {
             Limits.checkText(classes);
-            durable = new Constant(Names.DURABLE, Names.DURABLE_GATE, classes, null, null);
+            durable = new Constant(Names.DURABLE, Names.DURABLE_GATE, classes, null);
         }
     }
 
-    private void constants(MethodPlan method) {
+    private void constants(MethodPlan method, long stamp) {
         MethodModel model = method.method();
         Limits.checkName(Names.locked(model.name()));
         if (method.hasAttempts()) {
             String name = Names.gate(gates.size());
-            gates.put(key(model), new Constant(name, Names.GATE, model.name(), model.descriptor(), method.slots()));
+            List<Number> numbers = List.of(method.slots(), stamp);
+            gates.put(key(model), new Constant(name, Names.GATE, model.name(), model.descriptor(), numbers));
         }
         if (method.hasState()) {
             int number = stateGates.size();
@@ -187,7 +189,7 @@ public final class ClassRewriter extends ClassVisitor {
             String gate = method.isAtomic()
                     ? Names.ATOMIC_GATE
                     : method.isJournaled() ? Names.JOURNAL_GATE : Names.CHECKPOINT_GATE;
-            stateGates.put(key(model), new Constant(name, gate, model.name(), model.descriptor(), null));
+            stateGates.put(key(model), new Constant(name, gate, model.name(), model.descriptor()));
         }
     }
 

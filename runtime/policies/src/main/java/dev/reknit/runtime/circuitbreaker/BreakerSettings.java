@@ -117,12 +117,12 @@ record BreakerSettings(
                 : Math.min(maxDelayNanos, (long) (delayNanos * Math.pow(delayFactor, failedTrials)));
     }
 
-    /** Creates an empty window. */
+    /** Creates an empty window. The factory methods keep the verifier from loading the kinds that are not used. */
     Window window(long now) {
         if (windowNanos > 0) {
-            return new TimeWindow(windowNanos, now);
+            return TimeWindow.of(windowNanos, now);
         }
-        return volume <= BitWindow.MAX_SIZE ? new BitWindow(volume) : new RingWindow(volume);
+        return volume <= BitWindow.MAX_SIZE ? new BitWindow(volume) : RingWindow.of(volume);
     }
 
     /** Returns whether outcomes that were recorded under other settings can be kept. */

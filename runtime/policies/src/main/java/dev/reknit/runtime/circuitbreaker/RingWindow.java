@@ -40,6 +40,10 @@ final class RingWindow extends Window {
         }
     }
 
+    static Window of(int size) {
+        return new RingWindow(size);
+    }
+
     @Override
     long record(boolean marked, long now) {
         while (true) {

@@ -39,6 +39,10 @@ final class TimeWindow extends Window {
         this.bucketNanos = Math.max(1, nanos / BUCKETS);
     }
 
+    static Window of(long nanos, long now) {
+        return new TimeWindow(nanos, now);
+    }
+
     @Override
     long record(boolean marked, long now) {
         long tenth = tenth(now);

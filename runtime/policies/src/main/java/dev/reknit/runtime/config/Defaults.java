@@ -1,6 +1,5 @@
 package dev.reknit.runtime.config;
 
-import dev.reknit.InUnit;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
@@ -88,11 +87,11 @@ public final class Defaults {
         Map<String, Object> values = new LinkedHashMap<>();
         for (Map.Entry<String, Setting> each : settings.entrySet()) {
             String name = each.getKey();
-            InUnit unit = attribute(name).getAnnotation(InUnit.class);
+            String unit = Amount.unitOf(attribute(name));
             if (unit == null) {
                 values.put(name, Values.parse(each.getValue(), attribute(name), units, classes));
             } else {
-                values.putAll(durations(unit.value(), units.apply(unit.value()), amounts));
+                values.putAll(durations(unit, units.apply(unit), amounts));
             }
         }
         return values;

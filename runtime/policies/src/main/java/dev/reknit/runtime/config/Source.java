@@ -57,10 +57,8 @@ interface Source {
     /** Returns a source with the environment variables that could represent keys. */
     static Source of(Map<String, String> environment, Policies policies) {
         Map<String, String> found = new LinkedHashMap<>();
-        for (String each : environment.keySet()) {
-            if (SourceProbe.mayBeVariable(each, policies.candidates())) {
-                found.put(each, environment.get(each));
-            }
+        for (String each : SourceProbe.variablesAmong(environment.keySet(), policies.candidates())) {
+            found.put(each, environment.get(each));
         }
         return found.isEmpty() ? of(List.of()) : new Variables(found);
     }

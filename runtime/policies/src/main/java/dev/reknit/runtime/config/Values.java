@@ -64,10 +64,10 @@ public final class Values {
      */
     public static Object parse(Setting setting, Method attribute, Function<String, ChronoUnit> units, Classes classes) {
         try {
-            InUnit unit = attribute.getAnnotation(InUnit.class);
+            String unit = Amount.unitOf(attribute);
             if (unit != null) {
-                String unitKey = setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unit.value();
-                return Durations.parse(setting.value(), units.apply(unit.value()), unitKey);
+                String unitKey = setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unit;
+                return Durations.parse(setting.value(), units.apply(unit), unitKey);
             }
             if (!canParse(attribute)) {
                 throw new IllegalArgumentException("cannot be set; allowed: only in the source");
@@ -105,15 +105,15 @@ public final class Values {
         for (Map.Entry<String, Setting> each : settings.entrySet()) {
             String name = each.getKey();
             Method attribute = Policies.attribute(type, name).orElseThrow();
-            InUnit unit = attribute.getAnnotation(InUnit.class);
+            String unit = Amount.unitOf(attribute);
             try {
                 if (unit == null) {
                     values.put(name, parse(each.getValue(), attribute, units, classes));
                 } else {
-                    Amount amount = Amount.parse(each.getValue(), unit(unit.value(), settings, units), unit.value());
-                    Map<String, Amount> ofUnit = byUnit.getOrDefault(unit.value(), new LinkedHashMap<>());
+                    Amount amount = Amount.parse(each.getValue(), unit(unit, settings, units), unit);
+                    Map<String, Amount> ofUnit = byUnit.getOrDefault(unit, new LinkedHashMap<>());
                     ofUnit.put(name, amount);
-                    byUnit.put(unit.value(), ofUnit);
+                    byUnit.put(unit, ofUnit);
                 }
             } catch (SettingException wrong) {
                 refused.accept(name, wrong);

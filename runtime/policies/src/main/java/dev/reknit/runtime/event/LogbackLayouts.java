@@ -22,10 +22,24 @@ final class LogbackLayouts {
             return false;
         }
         try {
-            return allRepeatPairs(logger);
+            return nearestRepeatsPairs(logger) && allRepeatPairs(logger);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
             return false;
         }
+    }
+
+    /**
+     * Tests the first appender that an event may reach. That decides most cases without {@code isAdditive}, whose first
+     * reflective call generates classes since JDK 18.
+     */
+    private static boolean nearestRepeatsPairs(Logger first) throws ReflectiveOperationException {
+        for (Logger each = first; each != null; each = parent(each)) {
+            Iterator<?> appenders = (Iterator<?>) get(each, "iteratorForAppenders");
+            if (appenders != null && appenders.hasNext()) {
+                return repeatsPairs(appenders.next());
+            }
+        }
+        return false;
     }
 
     private static boolean allRepeatPairs(Logger first) throws ReflectiveOperationException {

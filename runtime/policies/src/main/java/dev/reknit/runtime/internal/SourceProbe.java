@@ -4,8 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,12 +46,7 @@ public final class SourceProbe {
                 return true;
             }
         }
-        for (String each : System.getenv().keySet()) {
-            if (mayBeVariable(each, policies)) {
-                return true;
-            }
-        }
-        return workingFileMayExist();
+        return !variablesAmong(System.getenv().keySet(), policies).isEmpty() || workingFileMayExist();
     }
 
     /** Returns false only if the file in the working directory is certainly absent. A broken link counts as a file. */
@@ -83,13 +82,28 @@ public final class SourceProbe {
         return key.startsWith(STORE) || key.startsWith(LOCKS) || key.startsWith(JDBC);
     }
 
-    /** Returns whether an environment variable may stand for a key. */
-    public static boolean mayBeVariable(String name, Collection<String> policies) {
-        String upper = variableName(name).toUpperCase(Locale.ROOT);
-        String delimited = "_" + upper;
+    /** Returns the names of the environment variables that may stand for a key. */
+    public static List<String> variablesAmong(Collection<String> names, Collection<String> policies) {
+        Set<String> upperPolicies = new HashSet<>();
         for (String each : policies) {
-            if (delimited.contains("_" + each.toUpperCase(Locale.ROOT) + "_")) {
-                return true;
+            upperPolicies.add(each.toUpperCase(Locale.ROOT));
+        }
+        List<String> found = new ArrayList<>();
+        for (String each : names) {
+            if (mayBeVariable(variableName(each).toUpperCase(Locale.ROOT), upperPolicies)) {
+                found.add(each);
+            }
+        }
+        return found;
+    }
+
+    private static boolean mayBeVariable(String upper, Set<String> policies) {
+        // A policy's name begins the variable or follows an underscore, and ends before one. It may contain others.
+        for (int end = upper.indexOf('_'); end >= 0; end = upper.indexOf('_', end + 1)) {
+            for (int start = 0; start < end; start = upper.indexOf('_', start) + 1) {
+                if (policies.contains(upper.substring(start, end))) {
+                    return true;
+                }
             }
         }
         return upper.endsWith("_ENABLED")
