@@ -1,17 +1,33 @@
 #!/usr/bin/env bash
 # Measures the cold start in about a minute, and replaces its table in docs/performance.md. Then prints the start of a
-# program with the agent and without, on one core; the argument "first" omits that.
+# program with the agent and without, on one core. The argument "first" omits that; "all" instead runs each agent once,
+# in two more minutes, and replaces that table too.
+# REKNIT_BENCH_AOT_JVM is the java command of JDK 25 or newer, for the row with the AOT cache; by default that of
+# temurin-25-jdk-amd64 beside the measured JDK.
 # Build first: mvn package -Pjars -pl benchmarks,agent -am
 set -euo pipefail
 cd "$(dirname "$0")"
 
-java=("${REKNIT_BENCH_JVM:-java}" -cp "target/classes:$(cat target/classpath.txt)")
-version=$("${java[0]}" -XshowSettings:properties -version 2>&1 | sed -n 's/.*java.specification.version = //p')
+property() {
+    "$1" -XshowSettings:properties -version 2>&1 | sed -n "s/^ *$2 = //p"
+}
+
+classes=(-cp "target/classes:$(cat target/classpath.txt)")
+java=("${REKNIT_BENCH_JVM:-java}" "${classes[@]}")
+version=$(property "${java[0]}" java.specification.version)
+aot=${REKNIT_BENCH_AOT_JVM:-$(property "${java[0]}" java.home)/../temurin-25-jdk-amd64/bin/java}
 out=target/cold-start
 rm -rf "$out"
 mkdir -p "$out"/{first,agent}/"$version"
 
 "${java[@]}" dev.reknit.benchmarks.startup.ColdStartBenchmark "$out/first/$version/cold-start.json" "$out" 7
+if command -v "$aot" > /dev/null; then
+    results=$out/first/$(property "$aot" java.specification.version)
+    mkdir -p "$results"
+    "$aot" "${classes[@]}" dev.reknit.benchmarks.startup.ColdStartBenchmark "$results/with-aot-cache.json" "$out" 7 aot
+else
+    echo "SKIPPED: the AOT cache; set REKNIT_BENCH_AOT_JVM to the java command of JDK 25"
+fi
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/first"
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/first" ../docs/performance.md
 
@@ -19,8 +35,17 @@ if [ "${1:-}" = first ]; then
     exit
 fi
 if command -v taskset > /dev/null; then
-    java=(taskset -c 0 "${java[@]}")
+    one_core=(taskset -c 0 "${java[@]}")
+else
+    one_core=("${java[@]}")
 fi
-"${java[@]}" dev.reknit.benchmarks.startup.StartupBenchmark \
-    "$out/agent/$version/startup.json" ../agent/target/reknit-agent.jar 5000 3 brief
+rounds=(3 brief)
+if [ "${1:-}" = all ]; then
+    rounds=(1)
+fi
+"${one_core[@]}" dev.reknit.benchmarks.startup.StartupBenchmark \
+    "$out/agent/$version/startup.json" ../agent/target/reknit-agent.jar 5000 "${rounds[@]}"
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/agent"
+if [ "${1:-}" = all ]; then
+    "${java[@]}" dev.reknit.benchmarks.report.Report "$out/agent" ../docs/performance.md
+fi

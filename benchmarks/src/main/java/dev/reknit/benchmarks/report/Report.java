@@ -73,7 +73,7 @@ public final class Report {
                 continue;
             }
             for (JsonNode each : content) {
-                if (file.endsWith("cold-start.json")) {
+                if (file.endsWith("cold-start.json") || file.endsWith("with-aot-cache.json")) {
                     addColdStart(json.treeToValue(each, ColdStartBenchmark.Case.class), java);
                 } else if (StateCase.isOne(each)) {
                     state.add(each, java);

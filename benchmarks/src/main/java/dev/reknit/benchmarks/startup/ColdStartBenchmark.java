@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
 /** Runs each contender of {@link FirstUse} in new processes, by turns, with only its own libraries. */
@@ -23,6 +23,7 @@ public final class ColdStartBenchmark {
     private static final String SUCCEEDS = "first call, succeeds";
     private static final String UNCONFIGURED = "first call without settings, succeeds";
     private static final String FAILS = "first call, fails once";
+    private static final String CACHED = "first call, fails once, AOT cache";
     private static final String STORE = "opening a store, and one durable change";
 
     private ColdStartBenchmark() {}
@@ -42,10 +43,43 @@ public final class ColdStartBenchmark {
 
     /**
      * Runs the benchmark. The arguments are the JSON file to write, a directory for the stores, and the number of
-     * rounds. The first round creates the stores. The calls have a settings file, unless their name says otherwise.
+     * rounds. The first round creates the stores. The calls have a settings file, unless their name says otherwise. A
+     * fourth argument {@code aot} selects the cases with an AOT cache instead, which need JDK 25.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        List<Case> cases = List.of(
+        boolean cached = arguments.length > 3 && arguments[3].equals("aot");
+        List<Case> cases = cached ? withCache() : withoutCache();
+        Path directory =
+                Files.createTempDirectory(Path.of(arguments[1]), "cold-start").toAbsolutePath();
+        Path configured = Files.createDirectory(directory.resolve("configured"));
+        Files.writeString(configured.resolve("reknit.properties"), "Retry/delay = 0\n");
+        List<List<String>> options = new ArrayList<>();
+        for (Case each : cases) {
+            options.add(
+                    cached
+                            ? train(each, configured)
+                            : List.of("-cp", String.join(File.pathSeparator, classPath(each))));
+        }
+        for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
+            for (int i = 0; i < cases.size(); i++) {
+                Case each = cases.get(i);
+                boolean hasSettings = List.of(SUCCEEDS, FAILS, CACHED).contains(each.use());
+                String printed = run(each, options.get(i), hasSettings ? configured : directory);
+                each.nanos().add(Long.valueOf(printed.substring(printed.lastIndexOf('\n') + 1)));
+            }
+        }
+        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(new File(arguments[0]), cases);
+    }
+
+    private static List<Case> withCache() {
+        return List.of(
+                Case.of(CACHED, "Reknit", REKNIT, "Reknit", "1"),
+                Case.of(CACHED, "Resilience4j", RESILIENCE4J, "Resilience4j", "1"),
+                Case.of(CACHED, "Failsafe", "/failsafe-", "Failsafe", "1"));
+    }
+
+    private static List<Case> withoutCache() {
+        return List.of(
                 Case.of(SUCCEEDS, "Reknit", REKNIT, "Reknit", "0"),
                 Case.of(SUCCEEDS, "Resilience4j", RESILIENCE4J, "Resilience4j", "0"),
                 Case.of(SUCCEEDS, "Failsafe", "/failsafe-", "Failsafe", "0"),
@@ -56,21 +90,38 @@ public final class ColdStartBenchmark {
                 Case.of(STORE, "Reknit", REKNIT, "Reknit store", "0"),
                 Case.of(STORE, "H2", "/h2-", "H2", "0"),
                 Case.of(STORE, "SQLite", "sqlite-jdbc", "SQLite", "0"));
-        Path directory = Files.createTempDirectory(Path.of(arguments[1]), "cold-start");
-        Path configured = Files.createDirectory(directory.resolve("configured"));
-        Files.writeString(configured.resolve("reknit.properties"), "Retry/delay = 0\n");
-        for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
-            for (Case each : cases) {
-                boolean hasSettings = each.use().equals(SUCCEEDS) || each.use().equals(FAILS);
-                each.nanos().add(run(each, hasSettings ? configured : directory));
-            }
-        }
-        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(new File(arguments[0]), cases);
     }
 
-    private static long run(Case measured, Path directory) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(java, "-cp", classPath(measured), FirstUse.class.getName()));
+    /** Creates the AOT cache of a case in a training run, and returns the options that use it. */
+    private static List<String> train(Case measured, Path directory) throws IOException, InterruptedException {
+        Path files = Files.createDirectory(directory.resolveSibling(measured.by()));
+        List<String> jars = new ArrayList<>();
+        for (String each : classPath(measured)) {
+            // The cache holds only classes from jars.
+            jars.add(Files.isDirectory(Path.of(each)) ? pack(each, files.resolve(jars.size() + ".jar")) : each);
+        }
+        String classPath = String.join(File.pathSeparator, jars);
+        Path cache = files.resolve("first-use.aot");
+        run(measured, List.of("-XX:AOTCacheOutput=" + cache, "-Xlog:aot=error", "-cp", classPath), directory);
+        // With this mode, a process fails if it cannot use the cache.
+        return List.of("-XX:AOTMode=on", "-XX:AOTCache=" + cache, "-cp", classPath);
+    }
+
+    private static String pack(String folder, Path jar) {
+        ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
+        if (tool.run(System.out, System.err, "-cf", jar.toString(), "-C", folder, ".") != 0) {
+            throw new IllegalStateException("cannot write " + jar);
+        }
+        return jar.toString();
+    }
+
+    /** Returns the output of a new process. */
+    private static String run(Case measured, List<String> options, Path directory)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(options);
+        command.add(FirstUse.class.getName());
         command.addAll(measured.arguments());
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
         // Reknit would read the environment variables of run.sh as configuration.
@@ -80,15 +131,16 @@ public final class ColdStartBenchmark {
         if (process.waitFor() != 0) {
             throw new IllegalStateException("exit code " + process.exitValue() + " of " + String.join(" ", command));
         }
-        return Long.parseLong(printed.substring(printed.lastIndexOf('\n') + 1));
+        return printed;
     }
 
-    private static String classPath(Case measured) {
+    private static List<String> classPath(Case measured) {
         Pattern wanted = Pattern.compile(LOGGING + "|" + measured.libraries());
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        Stream<String> libraries = Stream.of(
+                        System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(each ->
-                        wanted.matcher(each.replace(File.separatorChar, '/')).find())
-                .collect(Collectors.joining(
-                        File.pathSeparator, StartupJars.location(FirstUse.class) + File.pathSeparator, ""));
+                        wanted.matcher(each.replace(File.separatorChar, '/')).find());
+        return Stream.concat(Stream.of(StartupJars.location(FirstUse.class).toString()), libraries)
+                .toList();
     }
 }

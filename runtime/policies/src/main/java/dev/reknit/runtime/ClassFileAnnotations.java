@@ -129,7 +129,8 @@ final class ClassFileAnnotations {
     }
 
     private Annotation @Nullable [][] read(String attribute, AnnotatedElement element, int count) {
-        String member = element instanceof Method method ? "." + method.getName() + GuardedMethod.descriptor(method) : "";
+        String member =
+                element instanceof Method method ? "." + method.getName() + GuardedMethod.descriptor(method) : "";
         Integer start = lists.get(attribute + member);
         if (start == null) {
             return new Annotation[count][0];

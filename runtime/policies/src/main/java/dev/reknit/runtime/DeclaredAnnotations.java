@@ -63,13 +63,14 @@ final class DeclaredAnnotations extends ClassValue<AtomicReference<@Nullable Sof
         }
     }
 
-    // The JVM knows a package once it has loaded one of its classes. No other method shows the bootstrap loader's.
+    // The JVM knows the package of its instrumentation only once it has started an agent. No method but the deprecated
+    // one shows a package of the bootstrap loader.
     @SuppressWarnings("deprecation")
     private static boolean isLoadedUnchanged(Class<?> woven) {
         ClassLoader loader = woven.getClassLoader();
         return loader != null
                 && loader.getClass().getModule() == Object.class.getModule()
-                && Package.getPackage("java.lang.instrument") == null;
+                && Package.getPackage("sun.instrument") == null;
     }
 
     /** Reads from the code source, since a resource is sought in every module and jar, and opened through a URL. */

@@ -15,11 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param numbers further arguments, each an {@link Integer} or a {@link Long}
  */
 record Constant(
-        String field,
-        String type,
-        String member,
-        @Nullable String descriptor,
-        List<Number> numbers) {
+        String field, String type, String member, @Nullable String descriptor, List<Number> numbers) {
     /** The stack slots needed to create it: a lookup, two strings, an {@code int} and a {@code long}. */
     static final int STACK = 6;
 
