@@ -105,6 +105,7 @@
                     <includes>
                         <include>dev.reknit.runtime.AnnotationPlacesTest</include>
                         <include>dev.reknit.runtime.ColdStartTest</include>
+                        <include>dev.reknit.runtime.EditingAgentTest</include>
                         <include>dev.reknit.runtime.LateUseTest</include>
                         <include>dev.reknit.runtime.SetupErrorsTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>
