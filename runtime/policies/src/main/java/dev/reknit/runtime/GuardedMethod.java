@@ -54,6 +54,7 @@ public final class GuardedMethod implements Guarded {
     private final Declared declared;
     private final boolean readsOnce;
     private final boolean blocking;
+    private final boolean returnsLater;
     private final @Nullable DeferredResult<?> deferred;
 
     /** The invoker of the original body. Resolved on first use; a race only repeats the resolution. */
@@ -71,6 +72,7 @@ public final class GuardedMethod implements Guarded {
         this.keyParameter = DeclaredAnnotations.keyParameter(method);
         this.declared = Declared.of(method, lookup.lookupClass());
         this.deferred = deferred;
+        this.returnsLater = deferred != null || isStandardFuture(method.getReturnType());
         if (deferred == null && DeferredResults.isSuspend(method) && declared.isWoven()) {
             throw new IncompleteRuntimeException(
                     site + " is a suspend function. Put dev.reknit:reknit-kotlin on the class path", null);
@@ -193,7 +195,7 @@ public final class GuardedMethod implements Guarded {
 
     /** Returns whether callers receive a future or publisher, even if the attempts are guarded as blocking. */
     public boolean returnsLater() {
-        return deferred != null || isStandardFuture(method.getReturnType());
+        return returnsLater;
     }
 
     /** Returns whether a type is one of the JDK's three types of future, without loading the largest for any other. */

@@ -1,7 +1,9 @@
 package dev.reknit.runtime.event;
 
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,28 +24,15 @@ final class LogbackLayouts {
             return false;
         }
         try {
-            return nearestRepeatsPairs(logger) && allRepeatPairs(logger);
+            return allRepeatPairs(logger);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
             return false;
         }
     }
 
-    /**
-     * Tests the first appender that an event may reach. That decides most cases without {@code isAdditive}, whose first
-     * reflective call generates classes since JDK 18.
-     */
-    private static boolean nearestRepeatsPairs(Logger first) throws ReflectiveOperationException {
-        for (Logger each = first; each != null; each = parent(each)) {
-            Iterator<?> appenders = (Iterator<?>) get(each, "iteratorForAppenders");
-            if (appenders != null && appenders.hasNext()) {
-                return repeatsPairs(appenders.next());
-            }
-        }
-        return false;
-    }
-
     private static boolean allRepeatPairs(Logger first) throws ReflectiveOperationException {
         boolean any = false;
+        List<Logger> withoutAppenders = new ArrayList<>();
         for (Logger each = first; each != null; each = parent(each)) {
             Iterator<?> appenders = (Iterator<?>) get(each, "iteratorForAppenders");
             while (appenders != null && appenders.hasNext()) {
@@ -52,11 +41,21 @@ final class LogbackLayouts {
                 }
                 any = true;
             }
-            if (Boolean.FALSE.equals(get(each, "isAdditive"))) {
+            if (!any) {
+                withoutAppenders.add(each);
+            } else if (!isAdditive(each)) {
                 break;
             }
         }
+        // These are asked last, which is mostly never: since JDK 18, the first such call generates classes.
+        for (Logger each : withoutAppenders) {
+            any = any && isAdditive(each);
+        }
         return any;
+    }
+
+    private static boolean isAdditive(Logger logger) throws ReflectiveOperationException {
+        return !Boolean.FALSE.equals(get(logger, "isAdditive"));
     }
 
     private static @Nullable Logger parent(Logger logger) {
