@@ -8,6 +8,7 @@ import dev.reknit.workflow.internal.RunReader.Activity;
 import dev.reknit.workflow.internal.RunReader.Report;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
+import dev.reknit.workflow.internal.StoredRun;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
@@ -26,7 +27,7 @@ public final class RunTexts {
             return withMessage(run.reason(), summary);
         }
         String due = time.apply(run.due());
-        boolean waiting = run.state() == RunState.WAITING;
+        boolean waiting = run.state() == RunState.WAITING && !run.reason().equals(StoredRun.KEEPS_THREAD);
         String until = waiting ? "until " + due : "";
         String activity = switch (summary.activity()) {
             case QUEUED -> "queued since " + due;

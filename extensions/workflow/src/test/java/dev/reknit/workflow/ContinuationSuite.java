@@ -205,6 +205,13 @@ public abstract class ContinuationSuite extends FamilyFixture {
             time.advance(Duration.ofSeconds(10));
         }
         assertThat(family.rounds).hasValue(201 + (1 + 2 + 3 + 4 + 5));
+        assertThat(run.state()).isEqualTo(RunState.WAITING);
+        assertThat(Workflows.runs().inState(RunState.WAITING).list(10)).hasSize(1);
+        assertThat(Workflows.runs().inState(RunState.RUNNING).list(10)).isEmpty();
+        assertThat(store.counts()).singleElement().satisfies(count -> {
+            assertThat(count.state()).isEqualTo(RunState.WAITING);
+            assertThat(count.oldestDue()).as("not overdue").isGreaterThan(store.now());
+        });
 
         store.setPaused(true);
         send(0, "paused");
@@ -214,6 +221,20 @@ public abstract class ContinuationSuite extends FamilyFixture {
         assertThat(run.state()).isEqualTo(RunState.WAITING);
         send(-1, "end");
         assertThat(run.await(HOUR)).isEqualTo(new Total(201, 0));
+    }
+
+    @Test
+    public void loopThatKeepsItsThread_isRetriedAndCancelledAsAWaitingRun() {
+        WorkflowRun run = start(() -> family.sum("k", 1000, ZERO));
+        for (int i = 0; i < 8; i++) {
+            send(0, "m" + i);
+        }
+        assertThat(Workflows.runs().inState(RunState.WAITING).retry()).isOne();
+        send(0, "after the retry");
+        assertThat(run.progress().unreadMessages()).isEmpty();
+        assertThat(Workflows.runs().inState(RunState.WAITING).cancel()).isOne();
+        settle();
+        assertThat(run.state()).isEqualTo(RunState.CANCELLED);
     }
 
     /** Of each hundred messages, ten arrive singly and the others in tens. Their ids are retained for an hour. */

@@ -5,6 +5,7 @@ import dev.reknit.jdbc.lease.ProcessLease;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.RunReader.Query;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunStore;
@@ -40,7 +41,10 @@ record PostgresRunIndex(
     public List<Row> search(Query query, int limit) {
         StringBuilder condition = new StringBuilder("? in ('', name) and strpos(key, ?) > 0");
         List<Object> parameters = new ArrayList<>(List.of(query.name(), query.keyPart()));
-        if (query.state() != null) {
+        if (query.state() == RunState.RUNNING || query.state() == RunState.WAITING) {
+            condition.append(" and state in ('RUNNING', 'WAITING') and " + PostgresRunStore.SHOWN_STATE + " = ?");
+            parameters.add(query.state().name());
+        } else if (query.state() != null) {
             // The state is a literal, so that the partial indexes can be used.
             condition.append(" and state = '").append(query.state().name()).append("'");
         }

@@ -48,6 +48,11 @@ public final class PostgresRunStore implements RunStore {
     private static final String OF_WORKFLOW = "name = w.workflow and version = w.number";
     private static final String ADD_MARK = " reason = coalesce((select mark from unnest(?, ?) as m (workflow, mark)"
             + " where workflow = name || '#' || version), '') || reason,";
+    private static final String KEEPS_THREAD = "state = 'RUNNING' and reason = '" + StoredRun.KEEPS_THREAD + "'";
+
+    /** The expression for {@link StoredRun#shownState}. */
+    static final String SHOWN_STATE = "case when " + KEEPS_THREAD + " then 'WAITING' else state end";
+
     static final String ENDED = "state in ('DONE', 'FAILED', 'CANCELLED')";
 
     /**
@@ -444,8 +449,8 @@ public final class PostgresRunStore implements RunStore {
     @Override
     public List<StoredRun> list(
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
-        String sql = "select " + COLUMNS + " from reknit_run where store = ? and ? in ('', name) and ? in ('', state)"
-                + " and (name, key) > (?, ?) order by name, key limit ?";
+        String sql = "select " + COLUMNS + " from reknit_run where store = ? and ? in ('', name) and ? in ('', "
+                + SHOWN_STATE + ")" + " and (name, key) > (?, ?) order by name, key limit ?";
         Object[] parameters = {
             store, name == null ? "" : name, state == null ? "" : state.name(), afterName, afterKey, limit
         };
@@ -458,7 +463,8 @@ public final class PostgresRunStore implements RunStore {
                 "count runs",
                 (connection, again) -> Sql.list(
                         connection,
-                        "select name, version, state, count(*), min(due) from reknit_run where store = ? group by 1, 2, 3",
+                        "select name, version, " + SHOWN_STATE + ", count(*), min(case when " + KEEPS_THREAD + " then "
+                                + Long.MAX_VALUE + " else due end) from reknit_run where store = ? group by 1, 2, 3",
                         row -> new Count(
                                 row.getString(1),
                                 row.getInt(2),

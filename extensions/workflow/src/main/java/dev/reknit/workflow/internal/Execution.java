@@ -675,10 +675,14 @@ final class Execution {
 
     /** Writes a record, which in an atomic call is not yet durable. */
     StoredRecord write(StoredRecord record) {
+        return write(record, patches.markWith(record));
+    }
+
+    StoredRecord write(StoredRecord record, String reason) {
         announce(record.index(), false);
         unwritten = AtomicUnit.current() == null ? record : null;
         RunState state = undoing ? RunState.UNDOING : RunState.RUNNING;
-        cancelled = stored(() -> engine.store.record(run, record, state, patches.markWith(record)));
+        cancelled = stored(() -> engine.store.record(run, record, state, reason));
         unwritten = null;
         return record;
     }

@@ -450,7 +450,9 @@ public final class FolderRunStore implements RunStore {
             int order = run.name().equals(afterName)
                     ? run.key().compareTo(afterKey)
                     : run.name().compareTo(afterName);
-            if (order > 0 && (name == null || name.equals(run.name())) && (state == null || state == run.state())) {
+            if (order > 0
+                    && (name == null || name.equals(run.name()))
+                    && (state == null || state == run.shownState())) {
                 page.add(run);
                 if (page.size() > limit) {
                     page.pollLast();

@@ -93,7 +93,7 @@ public final class Operations implements WorkflowsMXBean {
             StoredRun run = store.find(row.run().name(), row.run().key());
             boolean selected = run != null
                     && run.id().equals(row.run().id())
-                    && (query.state() == null || query.state() == run.state());
+                    && (query.state() == null || query.state() == run.shownState());
             if (run != null && selected && tryToApply(action, run)) {
                 changed++;
             } else {
@@ -201,7 +201,7 @@ public final class Operations implements WorkflowsMXBean {
         if (!risk.isEmpty()) {
             throw refusal(run, risk + ". Abandon the run, or confirm with --force or forceRetry.");
         }
-        int records = switch (run.state()) {
+        int records = switch (run.shownState()) {
             case WAITING, BLOCKED -> ALL_RECORDS;
             case FAILED -> recordsBeforeFailure(run);
             default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");

@@ -75,7 +75,7 @@ final class RunHandle implements WorkflowRun {
 
     @Override
     public RunState state() {
-        return current().state();
+        return current().shownState();
     }
 
     @Override

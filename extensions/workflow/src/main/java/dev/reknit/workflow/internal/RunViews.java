@@ -27,7 +27,7 @@ final class RunViews {
                 run.name(),
                 run.key(),
                 run.version(),
-                run.state(),
+                run.shownState(),
                 run.created(),
                 run.due(),
                 run.cancelled(),
@@ -114,11 +114,16 @@ final class RunViews {
                 .flatMap(List::stream);
     }
 
+    /** A run that keeps its thread is never overdue. */
+    private static long dueOf(Run run) {
+        return run.reason().equals(StoredRun.KEEPS_THREAD) ? Long.MAX_VALUE : run.due();
+    }
+
     static List<Count> count(Stream<Run> runs) {
         Map<String, Count> counts = new TreeMap<>();
         runs.forEach(run -> counts.merge(
                 run.name() + "#" + run.version() + run.state(),
-                new Count(run.name(), run.version(), run.state(), 1, run.due()),
+                new Count(run.name(), run.version(), run.state(), 1, dueOf(run)),
                 (sum, one) -> new Count(
                         sum.name(),
                         sum.version(),

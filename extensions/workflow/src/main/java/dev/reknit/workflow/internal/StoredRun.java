@@ -37,6 +37,9 @@ public record StoredRun(
     /** The prefix of the reason of a run that waits for a message. The name of the message follows it. */
     public static final String RECEIVING = "message ";
 
+    /** The reason of a running run that waits for a message, and could free its thread. */
+    public static final String KEEPS_THREAD = "keeps its thread";
+
     /**
      * Returns whether so many owners of this run have died without progress that the run itself may be causing the
      * crashes.
@@ -52,6 +55,14 @@ public record StoredRun(
 
     StoredRun withVersion(int other) {
         return new StoredRun(name, key, id, other, state, created, due, keep, epoch, claims, cancelled, reason);
+    }
+
+    /**
+     * Returns the state for callers and operators. A loop of messages that keeps its thread only to save a replay is
+     * stored as running, and is shown as waiting, like the same wait without a thread.
+     */
+    public RunState shownState() {
+        return state == RunState.RUNNING && reason.equals(KEEPS_THREAD) ? RunState.WAITING : state;
     }
 
     /** Returns whether this run is neither blocked nor ended. */

@@ -223,11 +223,14 @@ final class Waits {
             if (message != null || expired) {
                 return message;
             }
+            boolean isSafe = Unwinding.isSafe(workflow, wanted.called);
+            boolean lingers = isSafe && execution.now() < keepsThread && Workers.hasSpareThread();
             if (!recorded) {
-                begin(wanted.position, Kind.AWAIT, name, due);
+                StoredRecord await = execution.record(wanted.position, Kind.AWAIT, name, 0, null, bytes(due));
+                execution.written(lingers ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
             }
-            boolean mayHalt = !execution.isCancelled() && Unwinding.isSafe(workflow, wanted.called);
-            if (mayHalt && (execution.now() >= keepsThread || !Workers.hasSpareThread())) {
+            boolean mayHalt = !execution.isCancelled() && isSafe;
+            if (mayHalt && !lingers) {
                 throw execution.park(due, name);
             }
             awaitOnThread(
