@@ -10,6 +10,7 @@ import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.OccurrenceListener;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.event.Slf4jListener;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.ReplanAware;
@@ -512,6 +513,14 @@ public final class Environment {
      */
     public void replan() {
         replan(method -> true);
+    }
+
+    /** Notes that a method keeps its plans although a change concerns it. */
+    void keepPlans(Site site) {
+        states.all(ReplanAware.class)
+                .forEach(each -> each.state()
+                        .keeping(context -> context instanceof PlanContext plan
+                                && plan.method().site().equals(site)));
     }
 
     void replan(Predicate<Target> concerned) {

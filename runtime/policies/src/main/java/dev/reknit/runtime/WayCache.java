@@ -183,6 +183,7 @@ final class WayCache {
             } catch (Exception | LinkageError failure) {
                 Overrides asked = configured != null ? configured : Overrides.none(target.method(), target.bean(each));
                 environment.configuration().rejected(target.site(), asked, failure);
+                environment.keepPlans(target.site());
                 return this;
             }
         }

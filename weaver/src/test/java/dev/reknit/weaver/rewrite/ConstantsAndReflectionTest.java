@@ -17,7 +17,11 @@ import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationModel.EnumValue;
 import dev.reknit.weaver.select.PolicyAnnotation;
 import dev.reknit.weaver.select.Rules;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -70,7 +74,8 @@ class ConstantsAndReflectionTest {
         RULE
     }
 
-    private final long seed = Long.getLong("reknit.seed", new Random().nextLong());
+    private final long seed =
+            Long.getLong("reknit.seed", Boolean.getBoolean("reknit.slow") ? new Random().nextLong() : 1);
     private final Random random = new Random(seed);
 
     /** The places in which an annotation from a class file has led to a plan. */
@@ -98,6 +103,13 @@ class ConstantsAndReflectionTest {
                         .toList());
         assertThat(planned).containsExactly(Place.values());
         assertThat(overridden).isPositive();
+    }
+
+    /** Returns the copy that serialization makes. */
+    private static Object serialized(Annotation annotation) throws IOException, ClassNotFoundException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        new ObjectOutputStream(bytes).writeObject(annotation);
+        return new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())).readObject();
     }
 
     private static List<Method> attributes(Class<?> type) {
@@ -138,6 +150,11 @@ class ConstantsAndReflectionTest {
         Annotation constant = Declared.of(fromFile).annotation(type);
         Annotation expected = Declared.of(reflected).annotation(type);
         assertThat(constant).as(description).isEqualTo(expected);
+        if (constant != null) {
+            assertThat(serialized(constant)).as(description).isEqualTo(serialized(expected));
+            assertThat(constant.getClass().getMethod(attribute.getName()).invoke(constant))
+                    .isEqualTo(attribute.invoke(expected));
+        }
         assertThat(expected).as(description).isEqualTo(constant);
         if (constant != null && expected != null) {
             assertThat(expected).as(description).isInstanceOf(Proxy.class);

@@ -7,8 +7,12 @@ import dev.reknit.runtime.event.Event.SettingsDiffer;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.ReplanAware;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,10 @@ final class NamedSettings implements ReplanAware {
     /** The methods that use the name, the latest last. Their plans keep them, so that their classes can be unloaded. */
     @GuardedBy("this")
     private final Map<String, WeakReference<Use>> uses = new LinkedHashMap<>();
+
+    /** The methods whose plans are being rebuilt, and may then have no breaker of this name. */
+    @GuardedBy("this")
+    private final Set<String> replaced = new HashSet<>();
 
     @GuardedBy("this")
     private @Nullable BreakerSettings settings;
@@ -59,25 +67,42 @@ final class NamedSettings implements ReplanAware {
     private synchronized void add(Use use) {
         String method = use.context.bean().getName() + "/" + use.site().member();
         uses.remove(method);
+        replaced.remove(method);
         uses.put(method, new WeakReference<>(use));
         changed |= settings != null && !settings.equals(use.own);
         settings = use.own;
     }
 
-    /** Forgets the methods that get new plans, since these may have no breaker of this name. */
     @Override
     public synchronized void replanning(Predicate<Object> concerned) {
         replans++;
-        uses.values().removeIf(each -> {
+        replaced.addAll(methods(concerned));
+    }
+
+    @Override
+    public synchronized void keeping(Predicate<Object> kept) {
+        methods(kept).forEach(replaced::remove);
+    }
+
+    private synchronized List<String> methods(Predicate<Object> plans) {
+        List<String> methods = new ArrayList<>();
+        uses.values().removeIf(each -> each.get() == null);
+        uses.forEach((method, each) -> {
             Use use = each.get();
-            return use == null || concerned.test(use.context);
+            if (use != null && plans.test(use.context)) {
+                methods.add(method);
+            }
         });
+        return methods;
     }
 
     @Override
     public void replanned() {
         synchronized (this) {
-            replans--;
+            if (--replans == 0) {
+                uses.keySet().removeAll(replaced);
+                replaced.clear();
+            }
         }
         report();
     }

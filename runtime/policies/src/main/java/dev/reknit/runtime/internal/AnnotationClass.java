@@ -114,7 +114,8 @@ final class AnnotationClass {
             int base = type(name);
             int read = method(base, "attribute", "(Ljava/lang/String;)Ljava/lang/Object;");
             String copying = "(" + AnnotationInstance.class.descriptorString() + ")V";
-            shorts(rest, Modifier.FINAL, type(name + "$" + type.getSimpleName()), base, 1, type(type.getName()));
+            int flags = Modifier.PUBLIC | Modifier.FINAL; // Applications may invoke the methods of getClass().
+            shorts(rest, flags, type(name + "$" + type.getSimpleName()), base, 1, type(type.getName()));
             shorts(rest, 0, attributes.size() + 1); // fields, methods
             begin("<init>", copying, code, 6);
             rest.write(ALOAD_0);

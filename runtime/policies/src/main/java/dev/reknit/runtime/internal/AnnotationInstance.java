@@ -1,6 +1,9 @@
 package dev.reknit.runtime.internal;
 
 import dev.reknit.Key;
+import java.io.NotSerializableException;
+import java.io.ObjectStreamException;
+import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
@@ -20,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The values of an annotation that reflection has not created, with the methods that {@link Annotation} specifies. For
  * each of Reknit's own annotation types, a {@linkplain AnnotationClass subclass} implements that type. Immutable.
  */
-public class AnnotationInstance {
+@SuppressWarnings("serial") // It is replaced, and never written.
+public class AnnotationInstance implements Serializable {
     private static final String PACKAGE = Key.class.getPackageName();
     private static final String GUARDS = PACKAGE + ".runtime.Guards";
 
@@ -191,6 +195,15 @@ public class AnnotationInstance {
                 : values.entrySet().stream()
                         .map(each -> each.getKey() + "=" + shown(each.getValue()))
                         .collect(Collectors.joining(", ", "@" + type.getCanonicalName() + "(", ")"));
+    }
+
+    /** Serializes a declared annotation as the object that reflection returns. */
+    protected final Object writeReplace() throws ObjectStreamException {
+        Annotation reflected = element == null ? null : element.getDeclaredAnnotation(type);
+        if (reflected == null) {
+            throw new NotSerializableException(type.getName());
+        }
+        return reflected;
     }
 
     private static String shown(Object value) {

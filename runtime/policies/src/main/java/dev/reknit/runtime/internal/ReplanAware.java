@@ -14,6 +14,13 @@ public interface ReplanAware {
      */
     void replanning(Predicate<Object> concerned);
 
+    /**
+     * Called during a rebuild if some plans stay, because their successors are invalid.
+     *
+     * @param kept accepts the {@code PlanContext} of each of these plans
+     */
+    void keeping(Predicate<Object> kept);
+
     /** Called once for each {@link #replanning}, when the new plans are in effect. */
     void replanned();
 }

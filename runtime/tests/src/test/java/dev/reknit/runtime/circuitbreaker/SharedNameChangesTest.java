@@ -73,6 +73,14 @@ class SharedNameChangesTest {
     }
 
     @Test
+    void methodsWhoseChangeWasRejected_areStillCompared() {
+        configuration.set(
+                Map.of(key("one", "failureRatio"), "50", key("two", "failureRatio"), "50", key("three", "delay"), "7"));
+
+        assertThat(warnings()).hasSize(1);
+    }
+
+    @Test
     void methodsThatHaveLeftTheBreaker_areNotCompared() {
         configuration.set(key("one", "enabled"), "false");
         configuration.set(key("two", "name"), "other");
