@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.asm.AsmVisitorWrapper;
@@ -183,7 +184,8 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         boolean servesWorkflows = weaver.servesWorkflows(new RawClassFile(classFile));
         return nest == null && plan.isEmpty() && !isHelper && !servesWorkflows
                 ? builder
-                : builder.visit(new Rewrite(classFile, plan, nest, isHelper, servesWorkflows, index));
+                : builder.visit(
+                        new Rewrite(classFile, plan, nest, isHelper, servesWorkflows ? weaver.steps() : null, index));
     }
 
     private static byte @Nullable [] read(ClassFileLocator classFiles, String name) {
@@ -213,14 +215,14 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     @Override
     public void close() {}
 
-    /** Puts the rewriter into Byte Buddy's chain of visitors. */
+    /** Puts the rewriters into Byte Buddy's chain of visitors. The steps are null unless it needs that of workflows. */
     @SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
     private record Rewrite(
             byte[] classFile,
             ClassPlan plan,
             @Nullable TrackedNest nest,
             boolean isHelper,
-            boolean servesWorkflows,
+            @Nullable Set<String> steps,
             ClassIndex index)
             implements AsmVisitorWrapper {
         @Override
@@ -243,7 +245,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
                 MethodList<?> methods,
                 int writerFlags,
                 int readerFlags) {
-            ClassVisitor end = servesWorkflows ? WorkflowRewriter.before(next, plan.type(), index) : next;
+            ClassVisitor end = steps == null ? next : WorkflowRewriter.before(next, plan.type(), index, steps);
             ClassVisitor last = isHelper ? new HelperRewriter(end) : end;
             if (nest == null && plan.isEmpty()) {
                 return last;

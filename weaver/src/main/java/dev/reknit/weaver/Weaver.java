@@ -29,6 +29,7 @@ import dev.reknit.weaver.track.TrackingRewriter;
 import dev.reknit.weaver.track.WorkflowRewriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +141,10 @@ public final class Weaver {
         return ownership != null && ownership.servesWorkflows(raw);
     }
 
+    Set<String> steps() {
+        return ownership == null ? Set.of() : ownership.steps();
+    }
+
     /** Starts a survey, for builds that know all classes before weaving the first. Returns null if tracking is off. */
     public @Nullable Survey survey(ClassIndex index) {
         return ownership == null
@@ -176,7 +181,7 @@ public final class Weaver {
             woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
         }
         if (servesWorkflows(new RawClassFile(classFile))) {
-            byte[] last = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index);
+            byte[] last = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index, steps());
             woven = last == null ? woven : last;
         }
         return new Weaving(woven, false, report(possible, classFile, nest, index));

@@ -53,6 +53,12 @@ final class TestContextSupport extends AbstractTestExecutionListener implements 
         followTime(test);
     }
 
+    /** Precedes the check of Reknit's extension for threads that are left sleeping. */
+    @Override
+    public void afterTestExecution(TestContext test) {
+        afterTestMethod(test);
+    }
+
     @Override
     public void afterTestMethod(TestContext test) {
         if (test.removeAttribute(TIME) instanceof Environment.Binding following) {

@@ -121,6 +121,13 @@ class WorkflowTimeTest {
     }
 
     @Test
+    void runThatIsLeftWaitingOnItsThread_isNoLeakOfTheTest(VirtualTime time) {
+        WorkflowRun run = Workflows.start(() -> expenses.wake(Duration.ofSeconds(10)));
+        time.advance(Duration.ZERO);
+        assertThat(run.progress().completedSteps()).isEmpty();
+    }
+
+    @Test
     void realTime_stillPasses() {
         assertThat(expenses.nap()).isEqualTo("awake");
     }

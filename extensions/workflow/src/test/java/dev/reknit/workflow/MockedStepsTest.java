@@ -21,6 +21,7 @@ import dev.reknit.testkit.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,11 +39,15 @@ import org.mockito.MockMakers;
 class MockedStepsTest {
     private static final Duration DAY = Duration.ofDays(1);
 
-    static class Bank {
+    interface Payments {
+        String charge(String order);
+    }
+
+    static class Bank implements Payments {
         int charges;
 
         @Step(undo = "refund")
-        String charge(String order) {
+        public String charge(String order) {
             return "p" + ++charges;
         }
 
@@ -55,6 +60,11 @@ class MockedStepsTest {
 
         private void release(double amount, String order, long cents, int... items) {
             charges = 1 / charges;
+        }
+
+        @Step
+        List<String> items() {
+            return List.of();
         }
 
         @Step
@@ -107,6 +117,15 @@ class MockedStepsTest {
             String payment = charge(order);
             Workflows.sleep(DAY);
             return payment;
+        }
+
+        @Workflow
+        List<String> collect(@Key String order) {
+            Payments payments = bank;
+            List<String> items = bank.items();
+            items.add(payments.charge(order));
+            Workflows.sleep(DAY);
+            return items;
         }
 
         @Workflow
@@ -200,6 +219,13 @@ class MockedStepsTest {
         assertThat(serve(bank(MockMakers.INLINE)).indirect("A")).isEqualTo("p1");
         verify(mailer).mail("ann");
         verify(mailer).mail("bob");
+    }
+
+    @Test
+    void stepBehindAPlainInterface_isCalledOnce_andAChangedResultIsReplayedAsItWas() throws IOException {
+        Bank bank = bank(MockMakers.INLINE);
+        when(bank.items()).thenAnswer(any -> new ArrayList<>(List.of("tea")));
+        assertThat(serve(bank).collect("A")).containsExactly("tea", "p1");
     }
 
     @Test

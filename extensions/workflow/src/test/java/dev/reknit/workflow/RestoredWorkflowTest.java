@@ -2,6 +2,9 @@ package dev.reknit.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Key;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
@@ -9,10 +12,13 @@ import dev.reknit.runtime.durable.StoreBackups;
 import dev.reknit.runtime.durable.StoreRestore;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -108,6 +114,41 @@ class RestoredWorkflowTest extends FolderFixture {
         assertThat(store.claim(Set.of("script#1"), 9, true))
                 .extracting(StoredRun::key)
                 .containsExactly("k");
+    }
+
+    static final class Parent {
+        final List<String> keys = new CopyOnWriteArrayList<>();
+
+        @Workflow
+        void start(@Key String key) {
+            Workflows.startChild(this::child).await();
+        }
+
+        @Workflow
+        @Step
+        boolean child() {
+            return keys.add(Workflows.stepKey());
+        }
+    }
+
+    @Test
+    void childThatARestoredParentStartsAgain_hasTheSameStepKeys() throws Exception {
+        Parent parent = new Parent();
+        Engines.register(parent);
+        StoreFixture.crash(0, true, () -> parent.start("p"));
+        Backup backup = StoreBackups.backUp(backups, journal(), BackupOptions.DEFAULTS);
+        Workflows.serve(parent);
+        parent.start("p");
+        close();
+        try (Folder folder = DiskFolder.open(root.resolve("new"))) {
+            new StoreRestore(backups, backup.source(), null).all(backup, folder);
+        }
+
+        open("new");
+        store.setPaused(false);
+        Workflows.serve(parent);
+        parent.start("p");
+        assertThat(parent.keys).containsExactly(parent.keys.get(0), parent.keys.get(0));
     }
 
     @Test

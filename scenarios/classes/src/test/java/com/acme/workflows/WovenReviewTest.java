@@ -9,6 +9,8 @@ import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.scenarios.Way;
 import dev.reknit.workflow.internal.Engines;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,6 +38,16 @@ class WovenReviewTest {
             assertThat(review.approvers("k", ofAnotherProcess(order))).isEqualTo(order);
         } finally {
             Stores.of(environment).close();
+        }
+    }
+
+    @Test
+    void record_worksInAClientWithoutReknit() throws Exception {
+        URL[] classes = {Review.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (URLClassLoader client = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
+            Class<?> request = client.loadClass(Review.Request.class.getName());
+            Object made = request.getConstructor(Set.class).newInstance(Set.of("a", "b"));
+            assertThat(request.getMethod("approvers").invoke(made)).isEqualTo(Set.of("a", "b"));
         }
     }
 

@@ -55,6 +55,9 @@ public final class Marks {
     /** The internal name of the class that the code around a workflow calls. */
     public static final String WORKFLOW_HOOKS = "dev/reknit/runtime/journal/WorkflowHooks";
 
+    /** The methods of a record that replace {@code Set.copyOf} and {@code Map.copyOf} in its constructors. */
+    public static final String COPY_OF = PREFIX + "copyOf";
+
     /** Whether an internal name belongs to Reknit's API package or to its runtime. */
     public static boolean isOurs(String name) {
         int from = PACKAGE.length() - 1;

@@ -146,6 +146,11 @@ public final class TrackingDecisions {
                 || saving.helpers().offer(classFile);
     }
 
+    /** Returns the name and descriptor of each step that has been seen. */
+    public Set<String> steps() {
+        return saving.workflows().steps();
+    }
+
     /** Returns whether a class may need the {@link WorkflowRewriter}. */
     public boolean servesWorkflows(RawClassFile raw) {
         return saving.workflows().mayConcern(raw);

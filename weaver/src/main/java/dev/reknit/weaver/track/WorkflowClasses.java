@@ -9,6 +9,7 @@ import dev.reknit.weaver.model.MemberReference;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.WorkflowMethods;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +50,10 @@ final class WorkflowClasses {
                 }
             }
         }
+    }
+
+    Set<String> steps() {
+        return Collections.unmodifiableSet(steps);
     }
 
     /** Returns whether a class may need the rewriter. Returns quickly if there are no workflows. */

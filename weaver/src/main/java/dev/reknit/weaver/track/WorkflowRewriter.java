@@ -9,10 +9,13 @@ import dev.reknit.weaver.model.Marks;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
@@ -29,15 +32,21 @@ public final class WorkflowRewriter extends ClassVisitor {
 
     private final ClassModel type;
     private final ClassIndex index;
+    private final Set<String> knownSteps;
 
     /** The number of local variables of each method, by name and descriptor. */
     private final Map<String, Integer> locals = new HashMap<>();
 
     private final Map<String, Boolean> steps = new HashMap<>();
+
+    /** The JDK interface of each {@code copyOf} method that a constructor calls, by the descriptor. */
+    private final Map<String, String> copies = new TreeMap<>();
+
     private boolean changed;
 
-    private WorkflowRewriter(ClassVisitor next, ClassModel type, ClassIndex index) {
+    private WorkflowRewriter(ClassVisitor next, ClassModel type, ClassIndex index, Set<String> knownSteps) {
         super(OpenedClassReader.ASM_API, next);
+        this.knownSteps = knownSteps;
         this.type = type;
         this.index = index;
     }
@@ -46,13 +55,15 @@ public final class WorkflowRewriter extends ClassVisitor {
      * Returns the rewritten class file; null if it needs no change.
      *
      * @param type the class before it was woven
+     * @param knownSteps the name and descriptor of steps, which may implement an abstract method that is no step
      * @throws ClassFileException if it cannot be read, or becomes too large
      */
-    public static byte @Nullable [] rewrite(byte[] classFile, ClassModel type, ClassIndex index) {
+    public static byte @Nullable [] rewrite(
+            byte[] classFile, ClassModel type, ClassIndex index, Set<String> knownSteps) {
         try {
             ClassReader reader = OpenedClassReader.of(classFile);
             ClassWriter writer = new ClassWriter(reader, 0);
-            WorkflowRewriter rewriter = new WorkflowRewriter(writer, type, index);
+            WorkflowRewriter rewriter = new WorkflowRewriter(writer, type, index, knownSteps);
             reader.accept(rewriter.new Locals(), ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
             reader.accept(rewriter, 0);
             return rewriter.changed ? writer.toByteArray() : null;
@@ -62,13 +73,13 @@ public final class WorkflowRewriter extends ClassVisitor {
     }
 
     /** Returns a visitor that collects a class, and passes it on rewritten. */
-    public static ClassVisitor before(ClassVisitor next, ClassModel type, ClassIndex index) {
+    public static ClassVisitor before(ClassVisitor next, ClassModel type, ClassIndex index, Set<String> knownSteps) {
         ClassWriter collected = new ClassWriter(0);
         return new ClassVisitor(OpenedClassReader.ASM_API, collected) {
             @Override
             public void visitEnd() {
                 byte[] classFile = collected.toByteArray();
-                OpenedClassReader.of(Objects.requireNonNullElse(rewrite(classFile, type, index), classFile))
+                OpenedClassReader.of(Objects.requireNonNullElse(rewrite(classFile, type, index, knownSteps), classFile))
                         .accept(next, 0);
             }
         };
@@ -81,7 +92,7 @@ public final class WorkflowRewriter extends ClassVisitor {
     private boolean isStep(String owner, String method, String descriptor) {
         return steps.computeIfAbsent(
                 owner + "." + method + descriptor,
-                any -> RecordedMethods.isOverridableStep(owner, method, descriptor, index));
+                any -> RecordedMethods.mayReachStep(owner, method, descriptor, index, knownSteps));
     }
 
     @Override
@@ -98,6 +109,7 @@ public final class WorkflowRewriter extends ClassVisitor {
 
     @Override
     public void visitEnd() {
+        copies.forEach(this::addCopyMethod);
         String patches = ConstantPatches.of(type, index);
         if (!patches.isEmpty()) {
             int access = (type.isInterface() ? Opcodes.ACC_PUBLIC : Opcodes.ACC_PRIVATE)
@@ -109,6 +121,28 @@ public final class WorkflowRewriter extends ClassVisitor {
             changed = true;
         }
         super.visitEnd();
+    }
+
+    /** Adds a method that calls the runtime, or else the JDK, because clients without Reknit may use the record too. */
+    private void addCopyMethod(String descriptor, String owner) {
+        int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
+        String missing = Type.getInternalName(NoClassDefFoundError.class);
+        MethodVisitor code = super.visitMethod(access, Marks.COPY_OF, descriptor, null, null);
+        Label start = new Label();
+        Label handler = new Label();
+        code.visitCode();
+        code.visitTryCatchBlock(start, handler, handler, missing);
+        code.visitLabel(start);
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, Marks.WORKFLOW_HOOKS, "copyOf", descriptor, false);
+        code.visitInsn(Opcodes.ARETURN);
+        code.visitLabel(handler);
+        code.visitFrame(Opcodes.F_SAME1, 0, null, 1, new Object[] {missing});
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, owner, "copyOf", descriptor, true);
+        code.visitInsn(Opcodes.ARETURN);
+        code.visitMaxs(2, 1);
+        code.visitEnd();
     }
 
     private final class Locals extends ClassVisitor {
@@ -142,7 +176,8 @@ public final class WorkflowRewriter extends ClassVisitor {
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             if (ordersCopies && isCopy(owner, name)) {
-                super.visitMethodInsn(opcode, Marks.WORKFLOW_HOOKS, name, descriptor, false);
+                super.visitMethodInsn(opcode, type.name(), Marks.COPY_OF, descriptor, false);
+                copies.put(descriptor, owner);
                 changed = true;
                 return;
             }

@@ -32,6 +32,12 @@ class ChildRunBuildTest {
                     try { child.await(); } finally { toString(); }
                 }
             }
+            class Scaled { @Workflow void run() { Workflows.startChild(() -> Booking.book() * 100); } }
+            class Tested { @Workflow void run() { Workflows.startChild(() -> Booking.book() > 5 ? 1 : 0); } }
+            class Followed { @Workflow void run() { Workflows.startChild(() -> { Booking.book(); return toString(); }); } }
+            class Chosen {
+                @Workflow void run(boolean first) { Workflows.startChild(() -> first ? Booking.book() : Booking.book()); }
+            }
             class InMonitor { @Workflow void run() { synchronized (this) { Workflows.awaitFirst(); } } }
             """).weave();
 
@@ -47,6 +53,14 @@ class ChildRunBuildTest {
                 .singleElement()
                 .asString()
                 .contains("keeps its thread during Workflows.awaitFirst");
+    }
+
+    @Test
+    void lambdaThatGoesOnAfterItsCall_isRejected() {
+        for (String each : List.of("Scaled", "Tested", "Followed")) {
+            assertThat(problems(each)).singleElement().asString().contains("goes on after its call");
+        }
+        assertThat(problems("Chosen")).isEmpty();
     }
 
     private static List<String> problems(String type) {

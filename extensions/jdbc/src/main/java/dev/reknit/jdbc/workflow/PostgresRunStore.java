@@ -228,6 +228,11 @@ public final class PostgresRunStore implements RunStore {
     }
 
     @Override
+    public boolean record(StoredRun run, StoredRecord record, RunState state) {
+        return record(run, record, state, "");
+    }
+
+    @Override
     public boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
         Object[] parameters = steps.parameters(run, record, state.name(), reason, run.id(), run.epoch());
         List<Boolean> cancelled = AtomicUnit.current() != null

@@ -75,8 +75,11 @@ final class ChildRuns {
         Served served = call.served();
         RunStore store = execution.engine.store;
         long now = execution.now();
+        // A parent that is restored from a backup starts the same child again, whose steps then have the same keys.
+        UUID id = Served.hash(execution.run.id().toString(), Integer.toString(position), name);
+        String key = served.operation.hasKey() ? call.key(execution) : id.toString();
         // This process owns the child within the commit, so that it can append the link.
-        StoredRun child = served.newRun(call.key(execution), RunState.RUNNING, now, 0);
+        StoredRun child = served.newRun(id, key, RunState.RUNNING, now, 0);
         StoredRecord start = new StoredRecord(0, 0, Kind.START, "", now, 0, "", call.encode(execution));
         StoredRecord link = new ParentLink(execution.run.name(), execution.run.key()).toRecord(now);
         byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});

@@ -23,9 +23,10 @@ record DeferredCall(Served served, @Nullable Object[] arguments) {
         } finally {
             execution.deferred = outer;
         }
-        if (calls.size() != 1 || (result != null && !result.equals(calls.get(0).placeholder()))) {
-            throw new Misuse.Argument("Workflows." + method
-                    + " needs one call of a woven @Workflow method. Pass just that call, and do not use its result");
+        if (calls.size() != 1 || !calls.get(0).isPassedOnAs(result)) {
+            throw new Misuse.Argument(
+                    "Workflows." + method
+                            + " needs one call of a woven @Workflow method. Pass just that call, on a real receiver, and do not use its result");
         }
         DeferredCall call = calls.get(0);
         if (call.served.engine != execution.engine) {
@@ -45,6 +46,11 @@ record DeferredCall(Served served, @Nullable Object[] arguments) {
         DeferredCall call = new DeferredCall(served, arguments.clone());
         calls.add(call);
         return call.placeholder();
+    }
+
+    /** A Kotlin lambda returns {@code Unit} for a workflow without a result. */
+    private boolean isPassedOnAs(@Nullable Object result) {
+        return result == null || served.operation.method.getReturnType() == void.class || result.equals(placeholder());
     }
 
     private @Nullable Object placeholder() {

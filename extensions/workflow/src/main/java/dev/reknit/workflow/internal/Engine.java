@@ -48,6 +48,9 @@ final class Engine {
     /** The virtual time that a test adds to the real time of this engine; null if there is none. */
     volatile @Nullable Simulation followed;
 
+    /** The threads that wait for the followed time. */
+    final Set<Thread> sleepersOfTest = ConcurrentHashMap.newKeySet();
+
     /** Null unless a test controls the time, or adds to it. */
     volatile @Nullable SimulatedRuns simulated;
 
@@ -150,10 +153,20 @@ final class Engine {
         return () -> {
             runs.close();
             followed = null;
+            releaseSleepers();
             store.putAhead(() -> 0);
             upkeep.resetTimes();
             simulated = null;
         };
+    }
+
+    /** The runs outlive the test, which must not report their threads as its own. */
+    private void releaseSleepers() {
+        long began = System.nanoTime();
+        while (!sleepersOfTest.isEmpty() && System.nanoTime() - began < DRAIN_NANOS) {
+            sleepersOfTest.forEach(LockSupport::unpark);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
     }
 
     private void dispatchAndAnswer() {

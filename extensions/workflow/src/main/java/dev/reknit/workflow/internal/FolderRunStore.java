@@ -295,6 +295,11 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
+    public boolean record(StoredRun run, StoredRecord record, RunState state) {
+        return record(run, record, state, "");
+    }
+
+    @Override
     public boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
         return change(shard(run.key()), shard -> {
             StoredRun current = owned(shard, run);

@@ -30,7 +30,7 @@ final class MockedSteps {
     /** The position of the {@link Undo} of a stubbed step, which has no record. */
     static final int UNRECORDED = 0;
 
-    private static final Map<Object, Map<Call, Outcome>> OUTCOMES = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<Object, Map<Call, Stubbed>> OUTCOMES = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final Execution execution;
     private final @Nullable MockitoAccess mockito;
@@ -38,6 +38,27 @@ final class MockedSteps {
 
     /** The call of a method with a number, in the history of a run that follows some earlier records. */
     private record Call(UUID run, long earlierRecords, Method method, int number) {}
+
+    /** The outcome of a stub, with a copy of its result from before the body could change it. */
+    private record Stubbed(
+            Outcome outcome,
+            Values values,
+            Fingerprint original,
+            @Nullable Object copy) {
+        static Stubbed of(Outcome outcome, Method method) {
+            Values values = new Values(method);
+            return new Stubbed(outcome, values, fingerprint(outcome), values.copy(outcome.value()));
+        }
+
+        private static Fingerprint fingerprint(Outcome outcome) {
+            return Fingerprint.of(new @Nullable Object[] {outcome.value()});
+        }
+
+        /** Prefers the result itself, which may be a mock too. */
+        Outcome replayed() {
+            return original.equals(fingerprint(outcome)) ? outcome : new Outcome(values.copy(copy), null);
+        }
+    }
 
     MockedSteps(Execution execution, @Nullable MockitoAccess mockito) {
         this.execution = execution;
@@ -66,6 +87,11 @@ final class MockedSteps {
     }
 
     private @Nullable Object step(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
+        Declared declared = Declared.of(method);
+        Step step = declared.annotation(Step.class);
+        if (step == null) {
+            return MockitoAccess.call(mock, method, arguments);
+        }
         execution.checkHalt();
         int before = execution.position();
         Call call = next(method);
@@ -75,13 +101,11 @@ final class MockedSteps {
             if (execution.position() != before) { // A spy has called the real step, which is recorded.
                 return outcome.get();
             }
-            outcomes(mock).put(call, outcome);
+            outcomes(mock).put(call, Stubbed.of(outcome, method));
         }
-        Declared declared = Declared.of(method);
-        Step step = declared.annotation(Step.class);
         boolean isRolledBack = outcome.failure() != null
                 && (declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null);
-        if (step != null && !step.undo().isEmpty() && !isRolledBack) {
+        if (!step.undo().isEmpty() && !isRolledBack) {
             Method undo = Overrides.findUndo(method, step.undo());
             List<@Nullable Object> values = new ArrayList<>(Arrays.asList(arguments));
             if (undo.getParameterCount() > arguments.length) {
@@ -110,7 +134,7 @@ final class MockedSteps {
         } finally {
             execution.leaveStep();
         }
-        outcomes(mock).put(call, new Outcome(null, null));
+        outcomes(mock).put(call, Stubbed.of(new Outcome(null, null), undo.method()));
     }
 
     private Call next(Method method) {
@@ -123,7 +147,8 @@ final class MockedSteps {
 
     /** An operator's retry repeats a stub that has failed after the latest record. */
     private @Nullable Outcome known(Object mock, Call call) {
-        Outcome outcome = outcomes(mock).get(call);
+        Stubbed stubbed = outcomes(mock).get(call);
+        Outcome outcome = stubbed == null ? null : stubbed.replayed();
         return outcome != null && outcome.failure() != null && execution.isRetried() && execution.isLive()
                 ? null
                 : outcome;
@@ -137,7 +162,7 @@ final class MockedSteps {
         }
     }
 
-    private static Map<Call, Outcome> outcomes(Object mock) {
+    private static Map<Call, Stubbed> outcomes(Object mock) {
         return OUTCOMES.computeIfAbsent(mock, any -> new ConcurrentHashMap<>());
     }
 }

@@ -22,7 +22,7 @@ public interface RunStore extends AutoCloseable {
     long now();
 
     /** Puts the time of this instance ahead by the given milliseconds, for a test. */
-    void putAhead(LongSupplier millis);
+    default void putAhead(LongSupplier millis) {}
 
     /** Inserts a run, which this process owns if it is RUNNING. If name and key exist, returns that run instead. */
     StoredRun begin(StoredRun run, StoredRecord start);
@@ -51,19 +51,19 @@ public interface RunStore extends AutoCloseable {
      *
      * @return whether cancellation was requested
      */
-    default boolean record(StoredRun run, StoredRecord record, RunState state) {
-        return record(run, record, state, "");
-    }
+    boolean record(StoredRun run, StoredRecord record, RunState state);
 
     /** Like the other {@code record} method, and sets the reason. */
-    boolean record(StoredRun run, StoredRecord record, RunState state, String reason);
+    default boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
+        return record(run, record, state);
+    }
 
     /**
      * Lets each further claim put a string before the reason of its run.
      *
      * @param workflow a value of {@link StoredRun#workflow}
      */
-    void markClaims(String workflow, String mark);
+    default void markClaims(String workflow, String mark) {}
 
     /**
      * Gives up ownership to wait, block or end, resets the claims, and appends a last record if there is one. A run

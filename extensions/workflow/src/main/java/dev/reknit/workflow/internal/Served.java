@@ -76,7 +76,8 @@ final class Served {
         Object[] copy = arguments(payload); // Fails before anything is stored if the arguments cannot be read back.
         long now = engine.store.now();
         StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
-        StoredRun fresh = newRun(key, execute ? RunState.RUNNING : RunState.WAITING, now, execute ? 1 : 0);
+        StoredRun fresh =
+                newRun(UUID.randomUUID(), key, execute ? RunState.RUNNING : RunState.WAITING, now, execute ? 1 : 0);
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, false));
         UUID withoutStart = null;
         UUID awaited = null;
@@ -122,11 +123,10 @@ final class Served {
         return Misuse.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));
     }
 
-    StoredRun newRun(String key, RunState state, long now, int claims) {
+    StoredRun newRun(UUID id, String key, RunState state, long now, int claims) {
         int version = operation.workflow().version();
         String mark = claims == 0 ? "" : patchMark;
-        return new StoredRun(
-                operation.name(), key, UUID.randomUUID(), version, state, now, now, keep, claims, claims, false, mark);
+        return new StoredRun(operation.name(), key, id, version, state, now, now, keep, claims, claims, false, mark);
     }
 
     /**
@@ -174,7 +174,7 @@ final class Served {
     }
 
     /** Hashes strings with a collision-resistant function, because senders may choose the strings. */
-    private static UUID hash(String... parts) {
+    static UUID hash(String... parts) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             for (String each : parts) {

@@ -300,11 +300,17 @@ final class Waits {
 
     /** Waits for real and virtual time together. Returns false if the test has ended first. */
     private boolean awaitInTest(Simulation test, long due, BooleanSupplier endsEarly) {
-        awaitSimulated(
-                test,
-                due,
-                () -> execution.engine.followed != test || execution.now() >= due || endsEarly.getAsBoolean());
-        return execution.engine.followed == test;
+        Engine engine = execution.engine;
+        engine.sleepersOfTest.add(Thread.currentThread());
+        try {
+            if (engine.followed == test) {
+                awaitSimulated(
+                        test, due, () -> engine.followed != test || execution.now() >= due || endsEarly.getAsBoolean());
+            }
+        } finally {
+            engine.sleepersOfTest.remove(Thread.currentThread());
+        }
+        return engine.followed == test;
     }
 
     private void awaitSimulated(Simulation simulation, long due, BooleanSupplier endsEarly) {

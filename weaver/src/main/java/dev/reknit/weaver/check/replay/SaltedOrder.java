@@ -52,9 +52,12 @@ final class SaltedOrder {
 
     /** Returns whether a call creates a {@code Set.of} or {@code Map.of} collection with more than one element. */
     private static boolean isSalted(String owner, String name, String descriptor) {
+        if (name.equals(Marks.COPY_OF)) {
+            return true;
+        }
         int arguments = Type.getArgumentTypes(descriptor).length;
         boolean isSet = owner.equals("java/util/Set");
-        return (isSet || owner.equals("java/util/Map") || owner.equals(Marks.WORKFLOW_HOOKS))
+        return (isSet || owner.equals("java/util/Map"))
                 && (name.equals("copyOf")
                         || name.equals("ofEntries")
                         || (name.equals("of") && (descriptor.startsWith("([") || arguments > (isSet ? 1 : 2))));

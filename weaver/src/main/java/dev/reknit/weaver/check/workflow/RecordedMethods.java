@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
@@ -71,8 +72,9 @@ public final class RecordedMethods {
         return method != null && new RecordedMethods(subject.type(), subject.index()).step(method) != null;
     }
 
-    /** Returns whether a call reaches a step that is neither private nor static. */
-    public static boolean isOverridableStep(String owner, String name, String descriptor, ClassIndex index) {
+    /** Returns whether a call names a step that is neither private nor static, or an abstract method like a known step. */
+    public static boolean mayReachStep(
+            String owner, String name, String descriptor, ClassIndex index, Set<String> knownSteps) {
         ClassModel called = RawClassFile.isPlatform(owner) || owner.startsWith("[")
                 ? null
                 : index.find(owner).orElse(null);
@@ -81,8 +83,10 @@ public final class RecordedMethods {
                         .names()
                         .flatMap(each -> index.find(each).stream())
                         .flatMap(each -> each.method(name, descriptor).stream()
-                                .map(method ->
-                                        isVirtual(method) && new RecordedMethods(each, index).step(method) != null))
+                                .map(method -> isVirtual(method)
+                                        && (new RecordedMethods(each, index).step(method) != null
+                                                || (method.has(Opcodes.ACC_ABSTRACT)
+                                                        && knownSteps.contains(name + descriptor)))))
                         .findFirst()
                         .orElse(false);
     }

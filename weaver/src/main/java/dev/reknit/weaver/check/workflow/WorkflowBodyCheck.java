@@ -48,6 +48,7 @@ final class WorkflowBodyCheck {
 
     void check() {
         new ParallelSteps(subject, calls).check(body, problems);
+        new DeferredLambdas(subject, calls).check(body, problems);
         checkWaits();
         checkHandlers();
         checkFields();
