@@ -167,6 +167,8 @@
                                     <excludes>
                                         <exclude>**/module-info.class</exclude>
                                         <exclude>META-INF/maven/**</exclude>
+                                        <!-- The transformer takes the manifest of this module. -->
+                                        <exclude>META-INF/MANIFEST.MF</exclude>
                                         <exclude>META-INF/versions/**</exclude>
                                         <!-- The build plugin, and what only it needs. -->
                                         <exclude>META-INF/net.bytebuddy/**</exclude>
