@@ -45,9 +45,9 @@ class WovenReviewTest {
     void record_worksInAClientWithoutReknit() throws Exception {
         URL[] classes = {Review.class.getProtectionDomain().getCodeSource().getLocation()};
         try (URLClassLoader client = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
-            Class<?> request = client.loadClass(Review.Request.class.getName());
-            Object made = request.getConstructor(Set.class).newInstance(Set.of("a", "b"));
-            assertThat(request.getMethod("approvers").invoke(made)).isEqualTo(Set.of("a", "b"));
+            Class<?> labels = client.loadClass(Labels.class.getName());
+            Object made = labels.getConstructor(Set.class).newInstance(Set.of("a", "b"));
+            assertThat(labels.getMethod("names").invoke(made)).isEqualTo(Set.of("a", "b"));
         }
     }
 
