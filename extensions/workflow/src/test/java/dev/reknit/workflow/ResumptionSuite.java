@@ -90,6 +90,19 @@ public abstract class ResumptionSuite extends VirtualTimeFixture {
         }
     }
 
+    final class Flagged extends Steps {
+        boolean enabled;
+
+        @Workflow(name = "order")
+        void order(@Key String id) {
+            note("reserve");
+            if (enabled && Workflows.patched("screening")) {
+                note("screen");
+            }
+            note("ship");
+        }
+    }
+
     final class Switched extends Steps {
         private final boolean enabled;
 
@@ -179,6 +192,16 @@ public abstract class ResumptionSuite extends VirtualTimeFixture {
         kill(3, false, () -> off.order("k", Duration.ZERO));
 
         deploy(new Switched(true)).order("k", Duration.ZERO);
+        assertThat(calls).containsExactly("reserve", "ship", "ship");
+    }
+
+    @Test
+    public void patch_isSkippedIfAConditionHidItFromTheKilledOwner() {
+        Flagged code = deploy(new Flagged());
+        kill(2, false, () -> code.order("k"));
+
+        code.enabled = true;
+        deploy(code).order("k");
         assertThat(calls).containsExactly("reserve", "ship", "ship");
     }
 

@@ -53,7 +53,7 @@ public final class MemberAccesses extends MethodVisitor {
         public @Nullable Object origin;
 
         /** Whether no branch precedes this instruction. */
-        boolean unconditional;
+        public boolean unconditional;
 
         public boolean resultUsed;
 

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 
 /**
  * Lists the patches that the code of a workflow cannot pass without taking: the constants that it gives to {@code
- * Workflows.patched} without a switch. The engine stores them for each owner of a run. A patch that is not listed counts
+ * Workflows.patched} without a switch or condition. The engine stores them for each owner of a run. A patch that is not listed counts
  * as one that the owner may have lacked.
  */
 public final class ConstantPatches {
@@ -45,12 +45,14 @@ public final class ConstantPatches {
         WorkflowCalls calls = new WorkflowCalls(workflow);
         Set<String> constant = new TreeSet<>();
         Set<String> switched = new HashSet<>();
+        Set<Access> certain = new HashSet<>();
+        addUnconditional(workflow, calls, certain);
         for (Access each : calls.reach(calls.of(workflow))) {
             if (each.use.owner().equals(WorkflowCalls.WORKFLOWS)
                     && each.use.name().equals("patched")) {
                 boolean hasSwitch = !each.use.descriptor().equals(WITHOUT_SWITCH);
                 if (each.origin instanceof String name && name.chars().noneMatch(Character::isISOControl)) {
-                    (hasSwitch ? switched : constant).add(name);
+                    (hasSwitch || !certain.contains(each) ? switched : constant).add(name);
                 } else if (hasSwitch) { // This call may switch off any patch.
                     return Set.of();
                 }
@@ -58,5 +60,16 @@ public final class ConstantPatches {
         }
         constant.removeAll(switched);
         return constant;
+    }
+
+    /** A condition may be a switch of the application's own, which differs between processes of the same code. */
+    private static void addUnconditional(Subject method, WorkflowCalls calls, Set<Access> to) {
+        for (Access each : calls.of(method)) {
+            if (each.unconditional && !each.isLambda() && to.add(each)) {
+                calls.target(each.use)
+                        .filter(called -> calls.isOfApplication(called) && !RecordedMethods.isStep(called))
+                        .ifPresent(called -> addUnconditional(called, calls, to));
+            }
+        }
     }
 }
