@@ -6,6 +6,7 @@ import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -118,13 +119,14 @@ final class Continuation {
         StoredRun run = execution.run;
         RunStore store = execution.engine.store;
         long now = execution.now();
-        int kept = ParentLink.in(execution.records()) == null ? 1 : 2;
+        List<StoredRecord> records = execution.records();
+        int kept = ParentLink.in(records) == null ? 1 : 2;
         int count = latest == null ? 1 : latest.attempt() + 1;
         StoredRecord first =
                 new StoredRecord(kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());
-        StoredRecord published = Published.carriedOver(execution.records(), kept + 1);
+        StoredRecord published = Published.carriedOver(records, kept + 1);
         Set<UUID> retired = execution.stored(this::obsoleteMessages);
-        int index = execution.records().size();
+        int index = records.size();
         execution.patches.setBetweenSteps(true);
         String reason = execution.patches.reason(null);
         execution.announce(index, false);

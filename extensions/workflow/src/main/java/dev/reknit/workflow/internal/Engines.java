@@ -293,10 +293,8 @@ public final class Engines {
 
     /** Implements {@link Workflows#publish}. */
     public static void publish(Object value) {
-        Execution execution = body("publish");
         Published.publish(
-                execution,
-                execution.workflow,
+                body("publish"),
                 Objects.requireNonNull(value, "The published value is null. Publish a value, such as a string"));
     }
 

@@ -26,7 +26,7 @@ final class Published {
     }
 
     /** Implements {@link dev.reknit.workflow.Workflows#publish}. */
-    static void publish(Execution execution, Operation workflow, Object value) {
+    static void publish(Execution execution, Object value) {
         int before = execution.position();
         int position = execution.nextPosition();
         execution.waits.carryTimeout(before, position);
@@ -34,7 +34,7 @@ final class Published {
         if (record == null) {
             byte[] payload;
             try {
-                payload = encode(workflow.valuesOf(value.getClass()), value);
+                payload = encode(execution.workflow.valuesOf(value.getClass()), value);
             } catch (RuntimeException unsaveable) {
                 throw execution.misfit("its " + NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
             }

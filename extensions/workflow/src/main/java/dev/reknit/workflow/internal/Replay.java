@@ -78,7 +78,7 @@ final class Replay {
     /** Returns the last record if it has blocked the run, and this execution has appended none; otherwise null. */
     @Nullable
     StoredRecord lastBlock() {
-        StoredRecord last = all.isEmpty() || !appended.isEmpty() ? null : all.get(all.size() - 1);
+        StoredRecord last = appended.isEmpty() ? last() : null;
         return last != null && last.kind() == Kind.BLOCK ? last : null;
     }
 
