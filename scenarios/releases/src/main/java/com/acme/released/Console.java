@@ -115,6 +115,13 @@ public final class Console {
             case "return-activity" -> Returns.find(with[0]).progress().activity();
             case "retry-return" -> done(() -> Returns.find(with[0]).retry());
             case "close-return" -> Returns.close(with[0]);
+            case "rank" -> Checkpoints.get(Ranking.class, with[0]).add(with[1]);
+            case "serve-batches" -> done(() -> Workflows.serve(Batches.class));
+            case "batch" -> done(Batches::start);
+            case "batch-status" -> Batches.status();
+            case "batch-result" -> String.valueOf(Batches.find().await(Duration.ofMinutes(5)));
+            case "file-activity" -> Batches.activityOf(with[0]);
+            case "approve" -> Workflows.send("file", with[0], "action", "approve");
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

@@ -12,6 +12,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,9 +47,11 @@ public final class Freeze {
                 case "shared" -> freeze.shared();
                 case "directory" -> freeze.directory();
                 case "messages" -> freeze.messages();
-                case "shared-messages" -> freeze.sharedMessages();
+                case "shared-messages" -> freeze.inSharedStore(freeze::messages);
                 case "catalogs" -> freeze.catalogs();
                 case "histories" -> freeze.histories();
+                case "batches" -> freeze.batches();
+                case "shared-batches" -> freeze.inSharedStore(freeze::batches);
                 default -> throw new IllegalArgumentException("Unknown fixture: " + name);
             }
             freeze.pack(name);
@@ -276,10 +279,28 @@ public final class Freeze {
         }
     }
 
-    private void sharedMessages() throws Exception {
+    /** Leaves rankings, and a continued run with a published value and a completed, a failed and a waiting child. */
+    private void batches(String... settings) throws IOException {
+        try (Application application = start(settings)) {
+            application.run("rank saved z", "checkpoint", "rank saved mmm", "rank logged mmm", "rank logged z");
+            application.run("serve-batches", "batch");
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> application.run("batch-status").startsWith("WAITING Status[page=1"));
+            application.run("approve slow1");
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> application.run("batch-status").startsWith("WAITING Status[page=2"));
+            application.awaitResult("file-activity slow2", "RECEIVING");
+        }
+    }
+
+    private interface Fixture {
+        void write(String... settings) throws IOException;
+    }
+
+    private void inSharedStore(Fixture fixture) throws Exception {
         try (PostgresServer server = new PostgresServer()) {
             Setup.connect(folder, server);
-            messages(Setup.database(true));
+            fixture.write(Setup.database(true));
             dump(server);
             Files.delete(folder.resolve(Setup.SERVICE_FILE));
         }

@@ -19,6 +19,7 @@ record Release(Path folder) {
     /** The releases for the fixtures that 965233e2 already had. Later releases repeat them under {@code reknit.slow}. */
     static List<Release> all() throws IOException, URISyntaxException {
         return frozen().stream()
+                .filter(each -> each.has("store"))
                 .filter(each -> Boolean.getBoolean("reknit.slow") || !each.has("histories"))
                 .toList();
     }
@@ -43,6 +44,10 @@ record Release(Path folder) {
 
     static List<Release> since5b2a88de() throws IOException, URISyntaxException {
         return frozen().stream().filter(each -> each.has("histories")).toList();
+    }
+
+    static List<Release> sinceCbcd321e() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("batches")).toList();
     }
 
     static List<Release> recent() throws IOException, URISyntaxException {

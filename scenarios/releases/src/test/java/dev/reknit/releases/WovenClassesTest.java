@@ -71,6 +71,14 @@ class WovenClassesTest {
         }
     }
 
+    @SinceCbcd321e
+    void stampedGates_haveAllTheseEffects(Release release, @TempDir Path folder) throws IOException {
+        policies_takeEffect(release, folder);
+        laterAttributes_takeEffect(release, folder);
+        namesGracePeriodAndReadOnly_takeEffect(release, folder);
+        classificationAndNamedConfigurations_takeEffect(release, folder);
+    }
+
     @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#frozen")
     void fixture_usesEveryAnnotationOfItsRelease(Release release) throws IOException {
