@@ -5,61 +5,93 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The entries of {@code api/differences.txt} for one release. That file describes its format.
  *
- * @param failing the tests that must fail, as {@code Class#method}, optionally with the {@code [index]} of one case
- * @param uncompilable the tests and fixtures that need an internal member which has changed
+ * @param failing the test methods or cases that must fail
+ * @param uncompilable the classes or packages that must not compile
+ * @param slow the classes or packages that only {@code -Pslow} runs
  */
-record AcceptedDifferences(Set<String> failing, Set<String> uncompilable) {
-    static AcceptedDifferences read(Path file, String release) throws IOException {
-        AcceptedDifferences accepted = new AcceptedDifferences(new TreeSet<>(), new TreeSet<>());
-        String reason = "";
+record AcceptedDifferences(List<Entry> failing, List<Entry> uncompilable, List<Entry> slow) {
+    private static final Pattern GROUP = Pattern.compile("(corrected|wording|break|kept|internal|slow): \\S.*");
+    private static final Pattern ENTRY = Pattern.compile(" +((?:[0-9a-f]{7,} )+)(\\S+)(?: \\| (\\S.*))?");
+
+    /**
+     * One line of the file.
+     *
+     * @param subject {@code Class#method}, {@code Class#method[index]}, {@code Class} or {@code package.*}
+     * @param expected a part of the failure or of the compiler's error
+     */
+    record Entry(String subject, String expected) {
+        /** Returns whether the subject is this top-level class, a part of it, or its package. */
+        boolean concerns(String type) {
+            return ExecutedCase.classOf(subject).equals(type) || subject.equals(type.replaceFirst("[^.]+$", "*"));
+        }
+
+        boolean accepts(ExecutedCase executed) {
+            return (subject.equals(executed.name()) || subject.equals(executed.method()))
+                    && executed.failure().orElse("").contains(expected);
+        }
+
+        @Override
+        public String toString() {
+            return subject + " | " + expected;
+        }
+    }
+
+    /** Reads the entries in the folder {@code api}. A break of the last release is rejected. */
+    static AcceptedDifferences read(Path api, String release) throws IOException {
+        Path file = api.resolve("differences.txt");
+        boolean isLast = Files.readString(api.resolve("releases.txt")).strip().endsWith(release);
+        AcceptedDifferences accepted = new AcceptedDifferences(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        String kind = "";
         for (String line : Files.readAllLines(file)) {
+            Matcher group = GROUP.matcher(line);
+            Matcher entry = ENTRY.matcher(line);
             if (line.isBlank() || line.startsWith("#")) {
-                reason = "";
-            } else if (line.matches("(corrected|wording|kept|open|internal): \\S.*")) {
-                reason = line;
-            } else if (reason.isEmpty() || !line.matches(" +([0-9a-f]{7,} )+\\S+")) {
-                throw new IOException(file + ": expected a kind with its reason, and below it indented lines with"
-                        + " commits and a test, but found: " + line);
-            } else if (line.contains(" " + release + " ")) {
-                String test = line.substring(line.lastIndexOf(' ') + 1);
-                boolean isFile = reason.startsWith("internal:") && !test.contains("#");
-                (isFile ? accepted.uncompilable : accepted.failing).add(test);
+                kind = "";
+            } else if (group.matches()) {
+                kind = group.group(1);
+            } else if (kind.isEmpty() || !entry.matches() || kind.equals("slow") != (entry.group(3) == null)) {
+                throw new IOException(file + ": expected a kind with its reason, and below it indented lines of the"
+                        + " form 'COMMITS TEST | PART OF THE FAILURE', but found: " + line);
+            } else if (entry.group(1).contains(release + " ")) {
+                if (isLast && kind.matches("break|kept")) {
+                    throw new IOException(file + " lists a new break. Restore the released behaviour: " + line);
+                }
+                accepted.add(kind, new Entry(entry.group(2), Objects.requireNonNullElse(entry.group(3), "")));
             }
         }
         return accepted;
     }
 
-    /** Returns the top-level classes of the tests that must fail. */
-    List<String> failingClasses() {
-        return failing.stream().map(AcceptedDifferences::classOf).toList();
+    private void add(String kind, Entry entry) {
+        if (kind.equals("slow")) {
+            slow.add(entry);
+        } else if (kind.equals("internal") && !entry.subject().contains("#")) {
+            uncompilable.add(entry);
+        } else {
+            failing.add(entry);
+        }
     }
 
-    /** Returns a message for each failure without an entry, and for each due entry without a failure. */
-    List<String> violations(List<ExecutedCase> cases, Predicate<String> isDue) {
+    /** Returns a message for each failure without an entry, and for each entry of these classes without its failure. */
+    List<String> violations(List<ExecutedCase> cases, List<String> classes) {
         List<String> violations = new ArrayList<>();
-        Set<String> unused = new TreeSet<>(failing);
-        unused.removeIf(isDue.negate());
         for (ExecutedCase each : cases) {
-            if (each.failure().isPresent()) {
-                String entry = failing.contains(each.name()) ? each.name() : each.method();
-                unused.remove(entry);
-                if (!failing.contains(entry)) {
-                    violations.add(each.name() + " fails: " + each.failure().get());
-                }
+            if (each.failure().isPresent() && failing.stream().noneMatch(entry -> entry.accepts(each))) {
+                violations.add(each.name() + " fails: " + each.failure().get());
             }
         }
-        unused.forEach(each -> violations.add(each + " does not fail. Remove its entry."));
+        for (Entry each : failing) {
+            if (classes.stream().anyMatch(each::concerns) && cases.stream().noneMatch(each::accepts)) {
+                violations.add(each.subject() + " does not fail with '" + each.expected() + "', as its entry says.");
+            }
+        }
         return violations;
-    }
-
-    static String classOf(String test) {
-        return test.replaceFirst("[$#].*", "");
     }
 }

@@ -16,12 +16,11 @@ import org.xml.sax.SAXException;
 /**
  * A test case in a report of Surefire or Failsafe.
  *
+ * @param suite the top-level class that was run, which may have inherited the case
  * @param name {@code Class#method}, followed by {@code [index]} if the method has several cases
- * @param failure the beginning of the exception, unless the case has passed
+ * @param failure the exception and its causes, without stack frames, unless the case has passed
  */
-record ExecutedCase(String name, Optional<String> failure) {
-    private static final int MAX_FAILURE_LENGTH = 500;
-
+record ExecutedCase(String suite, String name, Optional<String> failure) {
     /** Reads the reports of all modules of a checkout, without the skipped cases. Symbolic links are not followed. */
     static List<ExecutedCase> readAll(Path checkout) throws IOException {
         List<ExecutedCase> cases = new ArrayList<>();
@@ -37,11 +36,17 @@ record ExecutedCase(String name, Optional<String> failure) {
         return name.replaceFirst("\\[.*", "");
     }
 
+    /** Returns the top-level class in the name of a case or a report. */
+    static String classOf(String name) {
+        return name.replaceFirst("[$#-].*", "");
+    }
+
     private static boolean isReport(Path file) {
-        return file.toString().matches(".*/target/\\w+-reports/TEST-[^/]*\\.xml");
+        return file.toString().replace('\\', '/').matches(".*/target/\\w+-reports/TEST-[^/]*\\.xml");
     }
 
     private static void read(Path report, List<ExecutedCase> cases) throws IOException {
+        String suite = classOf(report.getFileName().toString().replaceAll("^TEST-|\\.xml$", ""));
         try {
             NodeList elements = DocumentBuilderFactory.newInstance()
                     .newDocumentBuilder()
@@ -53,7 +58,8 @@ record ExecutedCase(String name, Optional<String> failure) {
                     // Parentheses hold the name of the execution, and the types of the parameters.
                     String name = (each.getAttribute("classname") + "#" + each.getAttribute("name"))
                             .replaceAll("\\(.*?\\)| ", "");
-                    cases.add(new ExecutedCase(name, child(each, "failure").or(() -> child(each, "error"))));
+                    cases.add(
+                            new ExecutedCase(suite, name, child(each, "failure").or(() -> child(each, "error"))));
                 }
             }
         } catch (ParserConfigurationException | SAXException e) {
@@ -63,7 +69,7 @@ record ExecutedCase(String name, Optional<String> failure) {
 
     private static Optional<String> child(Element parent, String tag) {
         return Optional.ofNullable(parent.getElementsByTagName(tag).item(0))
-                .map(each -> each.getTextContent().strip().replaceAll("\\s+", " "))
-                .map(text -> text.substring(0, Math.min(text.length(), MAX_FAILURE_LENGTH)));
+                .map(each -> each.getTextContent().replaceAll("(?m)^\t+at .*", ""))
+                .map(text -> text.strip().replaceAll("\\s+", " "));
     }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -23,11 +24,19 @@ import javax.tools.ToolProvider;
 /** A source file of a test or a fixture, with the names that it refers to. */
 final class JavaSource {
     private final String path;
+    private final String type;
+    private final boolean isTest;
     private final Set<String> references = new HashSet<>();
     private final Set<String> strings = new HashSet<>();
 
     private JavaSource(String path, CompilationUnitTree unit) {
         this.path = path;
+        this.type = typeOf(path);
+        this.isTest = path.matches(".*/src/test/.*(Test|Tests|IT)\\.java")
+                && unit.getTypeDecls().stream()
+                        .anyMatch(each -> each instanceof ClassTree declared
+                                && declared.getKind() == Tree.Kind.CLASS
+                                && !declared.getModifiers().getFlags().contains(Modifier.ABSTRACT));
         Names names = new Names();
         names.packages.add(String.valueOf(unit.getPackageName()));
         names.scan(unit, null);
@@ -46,11 +55,15 @@ final class JavaSource {
             JavacTask task = (JavacTask) compiler.getTask(null, files, null, List.of("-proc:none"), null, units);
             List<JavaSource> sources = new ArrayList<>();
             for (CompilationUnitTree each : task.parse()) {
-                sources.add(new JavaSource(
-                        root.relativize(files.asPath(each.getSourceFile())).toString(), each));
+                sources.add(new JavaSource(relative(root, files.asPath(each.getSourceFile())), each));
             }
             return sources;
         }
+    }
+
+    /** Returns a path as Git writes it. */
+    static String relative(Path root, Path file) {
+        return root.relativize(file).toString().replace('\\', '/');
     }
 
     static String moduleOf(String path) {
@@ -70,12 +83,17 @@ final class JavaSource {
     }
 
     String type() {
-        return typeOf(path);
+        return type;
     }
 
-    /** Returns whether Surefire or Failsafe runs a class of this name. */
+    /** Returns whether Surefire or Failsafe runs this class. */
     boolean isTest() {
-        return path.matches(".*/src/test/.*(Test|Tests|IT)\\.java");
+        return isTest;
+    }
+
+    /** Returns whether the file compares the pages and sources of its checkout, which any later addition sets apart. */
+    boolean checksTheCheckout() {
+        return module().matches("scenarios/(house|manual)");
     }
 
     /** Returns every qualified name that a name in the file could stand for. Most of them name no type. */

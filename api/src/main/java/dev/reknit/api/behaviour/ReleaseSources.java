@@ -1,13 +1,11 @@
 package dev.reknit.api.behaviour;
 
-import dev.reknit.api.SupportedTypes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,24 +18,22 @@ import java.util.stream.Stream;
 /** The tests and fixtures in the checkout of a release, and the references between them. */
 final class ReleaseSources {
     private static final Pattern TEST_FILE =
-            Pattern.compile("(?!.*/src/it/)(.*/src/test|(scenarios|samples)/.*/src/main)/.*");
+            Pattern.compile("(?!.*/(src/it|target)/)(.*/src/test|(scenarios|samples)/.*/src/main)/.*");
     private static final Pattern COMPILED = Pattern.compile(".*/src/\\w+/(java\\d*|shared)/.*\\.java");
-    private static final String COMMAND_LINE = "dev.reknit.cli.Reknit";
+
+    /** The resources that a library loads although no test names them. */
+    private static final Pattern IMPLICIT = Pattern.compile("META-INF/.*|[^/]*\\.properties");
 
     private final Path root;
     private final List<String> testFiles = new ArrayList<>();
     private final List<String> pages = new ArrayList<>();
-    private final Set<String> unexportedTypes = new HashSet<>();
     private final List<JavaSource> sources;
     private final Map<JavaSource, List<JavaSource>> uses = new HashMap<>();
 
     ReleaseSources(Path root) throws IOException {
         this.root = root;
-        SupportedTypes exported = SupportedTypes.read(root.resolve("api/types.txt"));
         try (Stream<Path> files = Files.walk(root)) {
-            files.filter(Files::isRegularFile)
-                    .sorted()
-                    .forEach(each -> add(root.relativize(each).toString(), exported));
+            files.filter(Files::isRegularFile).sorted().forEach(each -> add(JavaSource.relative(root, each)));
         }
         sources = JavaSource.parse(
                 root, testFiles.stream().filter(COMPILED.asMatchPredicate()).toList());
@@ -51,13 +47,11 @@ final class ReleaseSources {
         }
     }
 
-    private void add(String path, SupportedTypes exported) {
+    private void add(String path) {
         if (TEST_FILE.matcher(path).matches()) {
             testFiles.add(path);
         } else if (path.endsWith(".md")) {
             pages.add(path);
-        } else if (COMPILED.matcher(path).matches() && !exported.lists(JavaSource.typeOf(path))) {
-            unexportedTypes.add(JavaSource.typeOf(path));
         }
     }
 
@@ -73,11 +67,8 @@ final class ReleaseSources {
         return sources;
     }
 
-    /** Returns whether a file names only exported types, or runs the command line. Its fixtures may use any type. */
-    boolean usesProductFromOutside(JavaSource source) {
-        return Collections.disjoint(source.references(), unexportedTypes)
-                || withFixtures(List.of(source)).stream()
-                        .anyMatch(each -> each.references().contains(COMMAND_LINE));
+    List<JavaSource> tests() {
+        return sources.stream().filter(JavaSource::isTest).toList();
     }
 
     /** Returns the given files and all that they refer to, directly or not. */
@@ -93,22 +84,37 @@ final class ReleaseSources {
         }
     }
 
-    /**
-     * Returns the tests that another checkout does not have in the same form, with the same fixtures and pages. A file
-     * that no test refers to, such as a resource, counts as a fixture of all tests of its module.
-     */
+    /** Returns the tests that another checkout does not have in the same form, with the same fixtures and pages. */
     Set<JavaSource> testsChangedIn(Path current) throws IOException {
-        List<JavaSource> tests = sources.stream().filter(JavaSource::isTest).toList();
         Set<String> files = changed(testFiles, current);
         Set<String> changedPages = changed(pages, current);
-        Set<String> unreferenced = new HashSet<>(files);
-        withFixtures(tests).forEach(each -> unreferenced.remove(each.path()));
-        Set<String> modules = unreferenced.stream().map(JavaSource::moduleOf).collect(Collectors.toSet());
-        return tests.stream()
-                .filter(test -> modules.contains(test.module())
-                        || withFixtures(List.of(test)).stream()
-                                .anyMatch(each -> files.contains(each.path()) || namesAny(each, changedPages)))
-                .collect(Collectors.toSet());
+        Set<JavaSource> changed = tests().stream()
+                .filter(test -> withFixtures(List.of(test)).stream()
+                        .anyMatch(each -> files.contains(each.path())
+                                || (!test.checksTheCheckout() && namesAny(each, changedPages))))
+                .collect(Collectors.toCollection(HashSet::new));
+        withFixtures(tests()).forEach(each -> files.remove(each.path()));
+        files.forEach(each -> changed.addAll(usersOf(each)));
+        return changed;
+    }
+
+    /** Returns the tests that name a resource or one of its folders. If none does, any test of its module may use it. */
+    private List<JavaSource> usersOf(String file) {
+        List<JavaSource> ofModule = tests().stream()
+                .filter(each -> each.module().equals(JavaSource.moduleOf(file)))
+                .toList();
+        String resource = file.replaceFirst(".*?/src/\\w+/resources/", "");
+        if (resource.equals(file) || IMPLICIT.matcher(resource).matches()) {
+            return ofModule;
+        }
+        List<String> names = List.of(resource.split("/"));
+        List<JavaSource> naming = ofModule.stream()
+                .filter(test -> withFixtures(List.of(test)).stream()
+                        .flatMap(each -> each.strings().stream())
+                        .flatMap(each -> Stream.of(each.split("[/:=]")))
+                        .anyMatch(names::contains))
+                .toList();
+        return naming.isEmpty() ? ofModule : naming;
     }
 
     private Set<String> changed(List<String> paths, Path current) throws IOException {

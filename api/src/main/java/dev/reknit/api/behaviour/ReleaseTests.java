@@ -1,22 +1,34 @@
 package dev.reknit.api.behaviour;
 
+import dev.reknit.api.behaviour.AcceptedDifferences.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The steps of {@code .ci/release-tests} before and after Maven runs in the checkout of a release.
- *
- * <p>A test is eligible if it names only exported types, or runs the command line. Other tests are deleted from the
- * checkout, because they need not compile against later jars. No test is edited.
+ * The steps of {@code .ci/release-tests} between the runs of Maven in the checkout of a release. They pass their results
+ * on in text files at its root. No test is edited.
  */
 public final class ReleaseTests {
+    private static final int MAX_MESSAGE_LENGTH = 700;
+
+    /** The paths of the tests that must run. */
+    private static final String SELECTED = "selected.txt";
+
+    /** The entries for uncompilable files that no error of the compiler has confirmed yet. */
+    private static final String UNCONFIRMED = "unconfirmed.txt";
+
     private final Path current;
     private final Path checkout;
     private final String release;
@@ -26,75 +38,74 @@ public final class ReleaseTests {
         this.current = current;
         this.checkout = checkout;
         this.release = release;
-        this.accepted = AcceptedDifferences.read(current.resolve("api/differences.txt"), release);
+        this.accepted = AcceptedDifferences.read(current.resolve("api"), release);
     }
 
     /**
-     * Takes {@code CURRENT CHECKOUT RELEASE}, and then {@code select all|changed PATTERN} or {@code judge
-     * complete|partial}.
+     * Takes {@code CURRENT CHECKOUT RELEASE}, and then {@code select all|changed full|slow PATTERN}, {@code drop LOG} or
+     * {@code judge}.
      */
     public static void main(String[] arguments) throws IOException {
         ReleaseTests tests = new ReleaseTests(Path.of(arguments[0]), Path.of(arguments[1]), arguments[2]);
         if (arguments[3].equals("select")) {
-            tests.select(arguments[4].equals("all"), Pattern.compile(arguments[5]));
+            tests.select(arguments[4].equals("all"), arguments[5].equals("slow"), Pattern.compile(arguments[6]));
             return;
         }
-        List<String> violations = tests.judge(arguments[4].equals("complete"));
+        List<String> violations =
+                arguments[3].equals("drop") ? tests.dropUncompilable(Path.of(arguments[4])) : tests.judge();
         if (!violations.isEmpty()) {
-            violations.forEach(each -> System.out.println("  " + each));
+            violations.forEach(each -> System.out.printf("  %." + MAX_MESSAGE_LENGTH + "s%n", each));
             System.out.println(
-                    "Restore the released behaviour. If it was a wrong result, list it in api/differences.txt.");
+                    "Restore the released behaviour. api/differences.txt says which differences it accepts.");
             System.exit(1);
         }
     }
 
     /**
-     * Writes {@code selected.txt}, {@code excluded.txt} and {@code modules.txt} into the checkout.
+     * Selects the tests, deletes those that they do not need, and writes {@code excluded.txt} and {@code modules.txt}.
      *
      * @param alsoUnchanged whether to select the tests that the current build runs in the same form
+     * @param slow whether to select the tests that only {@code -Pslow} runs, instead of the others
      * @param paths must be found in the path of a selected test
      */
-    void select(boolean alsoUnchanged, Pattern paths) throws IOException {
+    void select(boolean alsoUnchanged, boolean slow, Pattern paths) throws IOException {
         ReleaseSources sources = new ReleaseSources(checkout);
-        List<JavaSource> eligible = sources.all().stream()
-                .filter(sources::usesProductFromOutside)
-                .filter(source -> sources.withFixtures(List.of(source)).stream()
-                        .noneMatch(each -> accepted.uncompilable().contains(each.type()) && !isReplaced(each)))
-                .toList();
-        List<String> listed = accepted.failingClasses();
-        requireAmong(listed, eligible);
-        requireAmong(accepted.uncompilable(), sources.all());
+        requireKnownEntries(sources.all());
         Set<JavaSource> changed = sources.testsChangedIn(current);
-        List<JavaSource> tests = eligible.stream()
-                .filter(each -> each.isTest() && paths.matcher(each.path()).find())
+        List<JavaSource> due = sources.tests().stream()
+                .filter(each -> paths.matcher(each.path()).find())
+                .filter(each -> changed.contains(each)
+                        || lists(accepted.failing(), each)
+                        || (alsoUnchanged && !each.checksTheCheckout()))
                 .toList();
-        List<JavaSource> selected = tests.stream()
-                .filter(each -> alsoUnchanged || changed.contains(each) || listed.contains(each.type()))
+        List<JavaSource> selected = due.stream()
+                .filter(each -> lists(accepted.slow(), each) == slow)
                 .toList();
         writeLists(sources, selected);
-        Set<JavaSource> needed = sources.withFixtures(eligible);
+        // Service files and POMs may name a fixture that no test refers to.
+        Set<JavaSource> needed = sources.withFixtures(sources.all().stream()
+                .filter(each -> !each.isTest() || selected.contains(each))
+                .toList());
         for (JavaSource each : sources.all()) {
-            if (!needed.contains(each) && each.path().contains("/src/test/")) {
+            if (!needed.contains(each)) {
                 Files.delete(checkout.resolve(each.path()));
-            } else if (isReplaced(each)) {
-                Files.write(checkout.resolve(each.path()), Files.readAllBytes(current.resolve(each.path())));
             }
         }
         System.out.printf(
-                "%s: running %d of %d test classes; the current build runs the others unchanged.%n",
-                release, selected.size(), tests.size());
+                "%s: running %d of %d test classes; %d more run %s --slow.%n",
+                release,
+                selected.size(),
+                sources.tests().size(),
+                due.size() - selected.size(),
+                slow ? "without" : "with");
     }
 
-    /** Returns whether a fixture does not compile, and its current version can take its place. */
-    private boolean isReplaced(JavaSource source) {
-        return accepted.uncompilable().contains(source.type())
-                && !source.isTest()
-                && Files.exists(current.resolve(source.path()));
-    }
-
-    private void requireAmong(Collection<String> listed, List<JavaSource> sources) throws IOException {
-        Set<String> unknown = new HashSet<>(listed);
-        sources.forEach(each -> unknown.remove(each.type()));
+    private void requireKnownEntries(List<JavaSource> sources) throws IOException {
+        List<String> unknown = Stream.of(accepted.failing(), accepted.uncompilable(), accepted.slow())
+                .flatMap(List::stream)
+                .filter(entry -> sources.stream().map(JavaSource::type).noneMatch(entry::concerns))
+                .map(Entry::subject)
+                .toList();
         if (!unknown.isEmpty()) {
             throw new IOException("api/differences.txt lists " + unknown + ", which the tests of " + release
                     + " do not include. Remove the entries.");
@@ -102,36 +113,112 @@ public final class ReleaseTests {
     }
 
     private void writeLists(ReleaseSources sources, List<JavaSource> selected) throws IOException {
-        List<String> types = sorted(selected, JavaSource::type);
-        List<JavaSource> others = sources.all().stream()
-                .filter(each -> each.isTest() && !types.contains(each.type()))
+        Set<String> types = sorted(selected, JavaSource::type);
+        List<JavaSource> others = sources.tests().stream()
+                .filter(each -> !types.contains(each.type()))
                 .toList();
-        Files.write(checkout.resolve("selected.txt"), types);
-        Files.write(
-                checkout.resolve("excluded.txt"),
-                sorted(others, each -> each.type().replace('.', '/') + ".java"));
-        Files.write(checkout.resolve("modules.txt"), sorted(selected, JavaSource::module));
+        Set<String> compiled = sorted(sources.withFixtures(selected), JavaSource::type);
+        write(SELECTED, sorted(selected, JavaSource::path));
+        write("excluded.txt", sorted(others, each -> each.type().replace('.', '/') + ".java"));
+        write("modules.txt", new ReleaseModules(checkout).withFixtures(sorted(selected, JavaSource::module)));
+        write(
+                UNCONFIRMED,
+                accepted.uncompilable().stream()
+                        .filter(entry -> compiled.stream().anyMatch(entry::concerns))
+                        .map(Entry::toString)
+                        .toList());
     }
 
-    private static List<String> sorted(List<JavaSource> sources, Function<JavaSource, String> name) {
-        return sources.stream().map(name).distinct().sorted().toList();
+    /**
+     * Removes the files whose errors in a failed build are listed, and the files that need them. A fixture is first
+     * replaced by its current version.
+     *
+     * @return the errors if none is listed; otherwise nothing, and the build is to be repeated
+     */
+    List<String> dropUncompilable(Path log) throws IOException {
+        List<CompilerError> errors = CompilerError.readAll(log, checkout);
+        List<String> unconfirmed = read(UNCONFIRMED);
+        Set<String> listed = new HashSet<>();
+        for (CompilerError error : errors) {
+            for (Entry entry : accepted.uncompilable()) {
+                if (entry.concerns(JavaSource.typeOf(error.path()))
+                        && error.message().contains(entry.expected())) {
+                    unconfirmed.remove(entry.toString());
+                    listed.add(error.path());
+                }
+            }
+        }
+        if (listed.isEmpty()) {
+            return Stream.concat(
+                            errors.stream()
+                                    .map(each ->
+                                            JavaSource.typeOf(each.path()) + " does not compile: " + each.message()),
+                            Stream.of("The build has failed; see " + log + "."))
+                    .toList();
+        }
+        write(UNCONFIRMED, unconfirmed);
+        drop(listed);
+        return List.of();
     }
 
-    /** Returns the results that {@code api/differences.txt} does not predict. */
-    List<String> judge(boolean isComplete) throws IOException {
+    private void drop(Set<String> paths) throws IOException {
+        ReleaseSources sources = new ReleaseSources(checkout);
+        Set<JavaSource> dropped = new HashSet<>();
+        for (JavaSource each : sources.all()) {
+            if (paths.contains(each.path()) && !replace(each)) {
+                dropped.add(each);
+            }
+        }
+        List<String> selected = read(SELECTED);
+        for (JavaSource each : sources.all()) {
+            if (!Collections.disjoint(sources.withFixtures(List.of(each)), dropped)) {
+                Files.delete(checkout.resolve(each.path()));
+                if (selected.remove(each.path())) {
+                    System.out.printf("%s: %s cannot be compiled, as listed.%n", release, each.type());
+                }
+            }
+        }
+        write(SELECTED, selected);
+    }
+
+    private boolean replace(JavaSource source) throws IOException {
+        Path released = checkout.resolve(source.path());
+        Path successor = current.resolve(source.path());
+        if (source.isTest() || !Files.exists(successor) || Files.mismatch(released, successor) < 0) {
+            return false;
+        }
+        Files.write(released, Files.readAllBytes(successor));
+        return true;
+    }
+
+    /** Returns the selected classes that have not run, and the results that the entries do not predict. */
+    List<String> judge() throws IOException {
         List<ExecutedCase> cases = ExecutedCase.readAll(checkout);
         long failed = cases.stream().filter(each -> each.failure().isPresent()).count();
         System.out.printf("%s: %d of %d cases differ.%n", release, failed, cases.size());
-        if (cases.isEmpty()) {
-            return List.of("No test has run.");
-        }
-        List<String> selected = Files.readAllLines(checkout.resolve("selected.txt"));
-        return accepted.violations(
-                cases,
-                isComplete
-                        ? entry -> selected.contains(AcceptedDifferences.classOf(entry))
-                        : entry -> cases.stream()
-                                .anyMatch(each -> each.name().equals(entry)
-                                        || each.method().equals(entry)));
+        Set<String> executed = sorted(cases, ExecutedCase::suite);
+        List<String> selected = read(SELECTED).stream().map(JavaSource::typeOf).toList();
+        List<String> violations = accepted.violations(cases, selected);
+        selected.stream()
+                .filter(each -> !executed.contains(each))
+                .forEach(each -> violations.add(each + " has not run."));
+        read(UNCONFIRMED).forEach(each -> violations.add("The compiler does not report the entry " + each));
+        return violations;
+    }
+
+    private static boolean lists(List<Entry> entries, JavaSource source) {
+        return entries.stream().anyMatch(each -> each.concerns(source.type()));
+    }
+
+    private static <T> Set<String> sorted(Collection<T> values, Function<T, String> name) {
+        return values.stream().map(name).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private List<String> read(String list) throws IOException {
+        return new ArrayList<>(Files.readAllLines(checkout.resolve(list)));
+    }
+
+    private void write(String list, Collection<String> lines) throws IOException {
+        Files.write(checkout.resolve(list), lines);
     }
 }

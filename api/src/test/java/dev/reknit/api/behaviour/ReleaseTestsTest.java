@@ -26,36 +26,37 @@ class ReleaseTestsTest {
     @BeforeEach
     void writeTwoEqualCheckouts() throws IOException {
         for (Path root : List.of(current, released)) {
-            write(root, "api/types.txt", "api p.Supported");
+            write(root, "api/releases.txt", "abcdef0\n1234567\n");
             write(root, "api/differences.txt", "");
             write(root, "docs/page.md", "");
             write(root, "core/src/main/java/p/Supported.java", "");
             write(root, "core/src/main/java/p/Hidden.java", "");
             write(root, "core/src/test/resources/settings.properties", "");
+            write(root, "core/src/test/resources/golden/sums.txt", "");
             write(root, TESTS + "Fixture.java", "package p; class Fixture { Hidden h; }");
             write(
                     root,
                     TESTS + "ApiTest.java",
                     "package p; class ApiTest { Supported s; Fixture f; String page = \"../docs/page.md\"; }");
-            write(root, TESTS + "HiddenTest.java", "package p; class HiddenTest { Hidden h; }");
             write(
                     root,
-                    TESTS + "CommandTest.java",
-                    "package p; class CommandTest { Hidden h; dev.reknit.cli.Reknit r; }");
+                    TESTS + "HiddenTest.java",
+                    "package p; class HiddenTest { Hidden h; String s = \"/golden/\"; }");
+            write(root, TESTS + "AbstractTest.java", "package p; abstract class AbstractTest {}");
         }
     }
 
     @Test
-    void testOfInternalTypes_isDeletedUnlessItRunsTheCommandLine() throws IOException {
-        assertThat(select(true)).containsExactly("p.ApiTest", "p.CommandTest");
-        assertThat(released.resolve(TESTS + "HiddenTest.java")).doesNotExist();
+    void editedTestOfInternalTypes_isSelected() throws IOException {
+        write(current, TESTS + "HiddenTest.java", "changed");
+        assertThat(select(false)).containsExactly("p.HiddenTest");
+        assertThat(released.resolve(TESTS + "ApiTest.java")).doesNotExist();
         assertThat(released.resolve(TESTS + "Fixture.java")).exists();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {TESTS + "ApiTest.java", TESTS + "Fixture.java", "docs/page.md"})
     void changedOrDeletedFile_selectsTheTestsThatUseIt(String path) throws IOException {
-        assertThat(select(false)).isEmpty();
         write(current, path, "changed");
         assertThat(select(false)).containsExactly("p.ApiTest");
         Files.delete(current.resolve(path));
@@ -70,64 +71,120 @@ class ReleaseTestsTest {
     }
 
     @Test
-    void changedResource_selectsItsModule() throws IOException {
+    void changedResource_selectsTheTestsThatNameIt() throws IOException {
+        write(current, "core/src/test/resources/golden/sums.txt", "changed");
+        assertThat(select(false)).containsExactly("p.HiddenTest");
+    }
+
+    @Test
+    void changedResourceThatNoTestNames_selectsItsModule() throws IOException {
         write(current, "core/src/test/resources/settings.properties", "changed");
-        assertThat(select(false)).containsExactly("p.ApiTest", "p.CommandTest");
+        assertThat(select(false)).containsExactly("p.ApiTest", "p.HiddenTest");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowTest_isSelectedOnlyInItsTier(boolean slow) throws IOException {
+        accept("slow: a sweep\n  1234567 p.HiddenTest");
+        tests().select(true, slow, Pattern.compile(""));
+        assertThat(selected()).containsExactly(slow ? "p.HiddenTest" : "p.ApiTest");
     }
 
     @Test
     void uncompilableFixture_isReplacedByItsCurrentVersion() throws IOException {
         write(current, TESTS + "Fixture.java", "adapted");
-        accept("internal: Hidden is gone\n  1234567 p.Fixture\n  1234567 p.CommandTest");
-        assertThat(select(true)).containsExactly("p.ApiTest");
+        accept("internal: Hidden is gone\n  1234567 p.Fixture | class Hidden");
+        assertThat(failToCompile("Fixture")).isEmpty();
+        assertThat(selected()).containsExactly("p.ApiTest", "p.HiddenTest");
         assertThat(released.resolve(TESTS + "Fixture.java")).hasContent("adapted");
     }
 
     @Test
     void uncompilableFixtureWithoutSuccessor_isLeftOutWithItsTests() throws IOException {
         Files.delete(current.resolve(TESTS + "Fixture.java"));
-        accept("internal: Hidden is gone\n  1234567 p.Fixture");
-        assertThat(select(true)).containsExactly("p.CommandTest");
+        accept("internal: Hidden is gone\n  1234567 p.Fixture | class Hidden");
+        assertThat(failToCompile("Fixture")).isEmpty();
+        assertThat(selected()).containsExactly("p.HiddenTest");
         assertThat(released.resolve(TESTS + "Fixture.java")).doesNotExist();
+    }
+
+    @Test
+    void entryOfAPackage_leavesOutOnlyTheFilesWithErrors() throws IOException {
+        accept("internal: the package has moved\n  1234567 p.* | cannot find symbol");
+        assertThat(failToCompile("HiddenTest")).isEmpty();
+        assertThat(selected()).containsExactly("p.ApiTest");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "internal: Other is gone\n  1234567 p.HiddenTest | class Other"})
+    void unlistedErrorOfTheCompiler_isAViolation(String entries) throws IOException {
+        accept(entries);
+        assertThat(failToCompile("HiddenTest"))
+                .contains("p.HiddenTest does not compile: cannot find symbol symbol: class Hidden");
+    }
+
+    @Test
+    void entryOfAFileThatCompiles_isAViolation() throws IOException {
+        accept("internal: Hidden is gone\n  1234567 p.Fixture | class Hidden");
+        assertThat(judge("")).singleElement().asString().endsWith("p.Fixture | class Hidden");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"p.ApiTest#adds", "p.ApiTest#adds[2]"})
     void listedFailure_isAccepted(String entry) throws IOException {
-        accept("corrected: the sum was 3\n  abcdef0 1234567 " + entry);
-        assertThat(judge("<failure>4</failure>")).isEmpty();
+        accept("corrected: the sum was 3\n  abcdef0 1234567 " + entry + " | but was 4");
+        assertThat(judge("<failure>expected 3 but\n  was 4</failure>")).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"abcdef0 p.ApiTest#adds", "1234567 p.ApiTest#adds[1]"})
-    void entryOfAnotherReleaseOrCase_acceptsNoFailure(String entry) throws IOException {
+    @ValueSource(
+            strings = {
+                "abcdef0 p.ApiTest#adds | 4",
+                "1234567 p.ApiTest#adds[1] | 4",
+                "1234567 p.ApiTest#adds | 5",
+                "1234567 p.ApiTest#adds | ApiTest.java"
+            })
+    void entryOfAnotherReleaseCaseOrReason_acceptsNoFailure(String entry) throws IOException {
         accept("corrected: the sum was 3\n  " + entry);
-        assertThat(judge("<error>4</error>")).contains("p.ApiTest#adds[2] fails: 4");
-    }
-
-    @Test
-    void entryWithoutFailure_isAViolation() throws IOException {
-        accept("wording: sum\n  1234567 p.ApiTest#adds");
-        assertThat(judge("")).singleElement().asString().startsWith("p.ApiTest#adds does not fail");
-    }
-
-    @Test
-    void entryThatHasNotRun_isAViolationUnlessTheRunWasStopped() throws IOException {
-        accept("wording: sum\n  1234567 p.ApiTest#subtracts");
-        assertThat(judge("")).hasSize(1);
-        assertThat(new ReleaseTests(current, released, "1234567").judge(false)).isEmpty();
-    }
-
-    @Test
-    void runWithoutCases_isAViolation() throws IOException {
-        assertThat(judge("<skipped/>")).hasSize(1);
+        assertThat(judge("<error>4\n\tat p.ApiTest.adds(ApiTest.java:5)</error>"))
+                .contains("p.ApiTest#adds[2] fails: 4");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"  1234567 p.ApiTest#adds", "better: sum", "wording: sum\n  1234567 p.MissingTest#adds"})
-    void entryWithoutReasonOrTest_isRejected(String text) throws IOException {
+    @ValueSource(strings = {"p.ApiTest#adds", "p.ApiTest#subtracts"})
+    void entryWithoutFailure_isAViolation(String entry) throws IOException {
+        accept("wording: sum\n  1234567 " + entry + " | 4");
+        assertThat(judge("")).singleElement().asString().startsWith(entry + " does not fail");
+    }
+
+    @Test
+    void runThatIsCutShort_isAViolation() throws IOException {
+        select(true);
+        report("");
+        assertThat(tests().judge()).containsExactly("p.HiddenTest has not run.");
+    }
+
+    @Test
+    void skippedClass_isAViolation() throws IOException {
+        assertThat(judge("<skipped/>")).containsExactly("p.ApiTest has not run.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  1234567 p.ApiTest#adds | 4",
+                "better: sum",
+                "wording: sum\n  1234567 p.ApiTest#adds",
+                "wording: sum\n  1234567 p.MissingTest#adds | 4",
+                "break: sums need an option\n  1234567 p.ApiTest#adds | 4"
+            })
+    void incompleteEntryOrNewBreak_isRejected(String text) throws IOException {
         accept(text);
         assertThatIOException().isThrownBy(() -> select(true)).withMessageContaining("differences.txt");
+    }
+
+    private ReleaseTests tests() throws IOException {
+        return new ReleaseTests(current, released, "1234567");
     }
 
     private void accept(String entries) throws IOException {
@@ -135,18 +192,38 @@ class ReleaseTestsTest {
     }
 
     private List<String> select(boolean alsoUnchanged) throws IOException {
-        new ReleaseTests(current, released, "1234567").select(alsoUnchanged, Pattern.compile(""));
-        return Files.readAllLines(released.resolve("selected.txt"));
+        tests().select(alsoUnchanged, false, Pattern.compile(""));
+        return selected();
+    }
+
+    private List<String> selected() throws IOException {
+        return Files.readAllLines(released.resolve("selected.txt")).stream()
+                .map(JavaSource::typeOf)
+                .toList();
+    }
+
+    private List<String> failToCompile(String name) throws IOException {
+        select(true);
+        Path file = released.toRealPath().resolve(TESTS + name + ".java");
+        write(
+                current,
+                "log",
+                "[ERROR] " + file + ":[1,2] cannot find symbol\n  symbol:   class Hidden\n[INFO] 1 error");
+        return tests().dropUncompilable(current.resolve("log"));
     }
 
     private List<String> judge(String outcome) throws IOException {
-        select(true);
+        tests().select(true, false, Pattern.compile("ApiTest"));
+        report(outcome);
+        return tests().judge();
+    }
+
+    private void report(String outcome) throws IOException {
         write(
                 released,
                 "core/target/surefire-reports/TEST-p.ApiTest-smoke.xml",
                 "<testsuite><testcase classname='p.ApiTest(smoke)' name='adds(int[], long)[2]'>" + outcome
                         + "</testcase></testsuite>");
-        return new ReleaseTests(current, released, "1234567").judge(true);
     }
 
     private static void write(Path root, String path, String text) throws IOException {
