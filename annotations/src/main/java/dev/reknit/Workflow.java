@@ -27,7 +27,8 @@ public @interface Workflow {
     /**
      * The exceptions that fail a run and compensate its steps, with their subclasses, such as
      * {@code failOn = Declined.class}. Any other exception that ends the body blocks the run until it is fixed. By
-     * default, only a fixed list of programming errors blocks it. A call that Reknit has rejected always does.
+     * default, only a fixed list of programming errors blocks it. A call that Reknit has rejected always does, also as
+     * a cause. Only the rejection of a key that is in use may be wrapped in an exception that fails the run.
      */
     Class<? extends Exception>[] failOn() default {};
 

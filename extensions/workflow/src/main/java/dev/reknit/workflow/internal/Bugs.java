@@ -42,12 +42,24 @@ final class Bugs {
     }
 
     boolean includes(Throwable failure) {
-        if (chain(failure).anyMatch(Misuse::is)) {
+        if (hasMisuse(failure)) {
             return true;
         }
         return failOn.isEmpty()
                 ? ProgrammingErrors.includes(failure)
                 : failOn.stream().noneMatch(each -> each.isInstance(failure));
+    }
+
+    /** A key in use is no misuse once the application has thrown an exception of its own for it. */
+    private static boolean hasMisuse(Throwable failure) {
+        boolean isHandled = false;
+        for (Throwable each : chain(failure).toList()) {
+            if (Misuse.is(each) && !(isHandled && Misuse.isKeyInUse(each))) {
+                return true;
+            }
+            isHandled |= !ProgrammingErrors.isWrapper(each);
+        }
+        return false;
     }
 
     /**
@@ -59,7 +71,7 @@ final class Bugs {
         if (!includes(failure)) {
             return;
         }
-        String bug = failOn.isEmpty() || chain(failure).anyMatch(Misuse::is)
+        String bug = failOn.isEmpty() || hasMisuse(failure)
                 ? " has thrown a programming error"
                 : " has thrown an exception that failOn does not list";
         Throwable ofStep = fromStep(failure);

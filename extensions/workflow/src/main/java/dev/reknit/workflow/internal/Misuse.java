@@ -6,6 +6,17 @@ import java.util.function.Supplier;
 
 /** Marks the exceptions with which Reknit reports a wrong use of workflows. They block a run, and never fail it. */
 interface Misuse {
+    /**
+     * Ends the message of the one rejection that depends on data. It must not change, because it identifies that
+     * rejection in the recorded exceptions of all releases.
+     */
+    String KEY_IN_USE = " exists with other arguments. Repeat the same call, or use a new key";
+
+    static boolean isKeyInUse(Throwable failure) {
+        return failure instanceof RefusedCallException
+                && String.valueOf(failure.getMessage()).endsWith(KEY_IN_USE);
+    }
+
     static boolean is(Throwable failure) {
         return failure instanceof Misuse
                 || failure instanceof RefusedCallException

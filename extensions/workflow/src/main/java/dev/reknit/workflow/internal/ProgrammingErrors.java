@@ -31,7 +31,7 @@ final class ProgrammingErrors {
 
     private ProgrammingErrors() {}
 
-    private static boolean isWrapper(Throwable failure) {
+    static boolean isWrapper(Throwable failure) {
         return failure instanceof CompletionException
                 || failure instanceof ExecutionException
                 || failure instanceof InvocationTargetException

@@ -106,8 +106,7 @@ final class Served {
             if (earlier != null) { // If the record is null, the run was purged just now.
                 if (Fingerprint.ofDecoded(arguments(earlier.payload()), operation.values)
                         != Fingerprint.ofDecoded(copy, operation.values)) {
-                    throw new RefusedCallException("The run " + key + " of " + run.name()
-                            + " exists with other arguments. Repeat the same call, or use a new key");
+                    throw new RefusedCallException("The run " + key + " of " + run.name() + Misuse.KEY_IN_USE);
                 }
                 return new RunHandle(this, run, null);
             }
