@@ -112,8 +112,8 @@ public final class Selection {
      * have been mistaken for a generated class.
      */
     private void passOver() {
-        if (type.name().contains("$Proxy$_$$_Weld")) {
-            return; // Weld copies the annotations into each of its subclasses.
+        if (type.name().contains("$Proxy$_$$_Weld") || type.name().contains("$MockitoMock$")) {
+            return; // Weld and Mockito copy the annotations into each of their subclasses.
         }
         if (type.interfaces().contains("kotlin/jvm/internal/FunctionAdapter")) {
             warnOfAdapter();

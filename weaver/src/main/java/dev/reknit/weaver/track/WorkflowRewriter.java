@@ -166,6 +166,7 @@ public final class WorkflowRewriter extends ClassVisitor {
         private final int firstFreeLocal;
         private final boolean ordersCopies;
         private int usedLocals;
+        private int extraStack;
 
         Calls(@Nullable MethodVisitor next, int firstFreeLocal, boolean ordersCopies) {
             super(OpenedClassReader.ASM_API, next);
@@ -210,6 +211,11 @@ public final class WorkflowRewriter extends ClassVisitor {
                 local += arguments[i].getSize();
             }
             usedLocals = Math.max(usedLocals, local);
+            // Fails for null while the JVM can still name the field or variable that holds it.
+            super.visitInsn(Opcodes.DUP);
+            super.visitMethodInsn(Opcodes.INVOKEVIRTUAL, "java/lang/Object", "getClass", "()Ljava/lang/Class;", false);
+            super.visitInsn(Opcodes.POP);
+            extraStack = 1;
             super.visitMethodInsn(
                     Opcodes.INVOKESTATIC,
                     Marks.WORKFLOW_HOOKS,
@@ -226,7 +232,7 @@ public final class WorkflowRewriter extends ClassVisitor {
 
         @Override
         public void visitMaxs(int maxStack, int maxLocals) {
-            super.visitMaxs(maxStack, Math.max(maxLocals, usedLocals));
+            super.visitMaxs(maxStack + extraStack, Math.max(maxLocals, usedLocals));
         }
     }
 }
