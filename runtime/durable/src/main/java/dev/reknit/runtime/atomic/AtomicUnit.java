@@ -36,6 +36,7 @@ public final class AtomicUnit extends HeldLocks {
     private List<Runnable> deferred = List.of();
     private UUID id = NONE;
     private String changed = "";
+    private @Nullable String name;
     private int objectsChanged;
     private boolean aborted;
 
@@ -530,9 +531,19 @@ public final class AtomicUnit extends HeldLocks {
         return site;
     }
 
+    /**
+     * Names this unit, in the journal and in messages, after the method on whose behalf it was begun.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    public void nameAfter(String method) {
+        name = method;
+    }
+
     /** Describes the unit for messages. */
     @Override
     public String toString() {
-        return site.toString();
+        return name != null ? name : site.toString();
     }
 }
