@@ -36,7 +36,7 @@ public @interface Workflow {
     String keep() default "24h";
 
     /**
-     * How long a run is retained if it failed and left a step uncompensated, so that an operator can retry the run. If
+     * How long a run is retained if it failed without compensating a step, so that an operator can retry the run. If
      * {@link #keep} is longer, it applies instead.
      */
     String keepFailed() default "30d";

@@ -46,10 +46,11 @@ public interface WorkflowRun {
     void cancel();
 
     /**
-     * Resumes the run now. This skips a retry delay, but not a sleep or a wait for a message.
+     * Resumes the run now. This skips a retry delay, but not a sleep or a wait for a message. If the failure of a child
+     * has ended the body, that child repeats its failed step, and so do the failed children not yet awaited.
      *
      * @throws IllegalStateException unless the run is waiting, is blocked, or has failed without compensating a step;
-     *     and if it needs {@link #forceRetry}
+     *     if its failed child was compensated or no longer exists; and if it needs {@link #forceRetry}
      */
     default void retry() {
         throw new UnsupportedOperationException("retry");
@@ -57,7 +58,7 @@ public interface WorkflowRun {
 
     /**
      * Like {@link #retry}, and confirms that the run may continue although something may have compensated it, such as
-     * the steps that a {@code catch} block has called after the failed step.
+     * the steps that a {@code catch} block has called after the failed step or child.
      */
     default void forceRetry() {
         throw new UnsupportedOperationException("forceRetry");

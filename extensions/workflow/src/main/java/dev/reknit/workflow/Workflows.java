@@ -49,12 +49,13 @@ public final class Workflows {
 
     /**
      * Starts a child run from a workflow's body, exactly once. It executes in the background, beside its parent. If the
-     * parent fails or is cancelled, its unfinished children are cancelled.
+     * parent fails or is cancelled, its unfinished children are cancelled. A child that is done is not compensated; to
+     * reverse its work, call a step with an undo method before starting it.
      *
      * <pre>{@code
-     * var flight = Workflows.startChild(() -> bookFlight(trip));
-     * var hotel = Workflows.startChild(() -> bookHotel(trip));
-     * return flight.await() + hotel.await();
+     * ChildRun<Integer> text = Workflows.startChild(() -> countPages("text.pdf"));
+     * ChildRun<Integer> index = Workflows.startChild(() -> countPages("index.pdf"));
+     * return text.await() + index.await();
      * }</pre>
      *
      * @param call of one workflow method of the same store. A key that is in use blocks the parent

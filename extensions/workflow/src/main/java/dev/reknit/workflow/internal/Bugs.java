@@ -71,6 +71,7 @@ final class Bugs {
         if (!includes(failure)) {
             return;
         }
+        execution.childRetries.retain(failure);
         String bug = failOn.isEmpty() || hasMisuse(failure)
                 ? " has thrown a programming error"
                 : " has thrown an exception that failOn does not list";
@@ -84,6 +85,10 @@ final class Bugs {
                     : ", after which the body has called " + String.join(", ", later)
                             + "; a retry does not reverse that, and must be forced";
             throw execution.block("the step " + step.name() + bug + warning, failure);
+        }
+        ChildFailure child = execution.childRetries.describe(failure);
+        if (child != null) {
+            throw execution.blockUntilReplayed(child.text(), failure);
         }
         if (!(failOn.isEmpty() && hasTimedOut && failure instanceof NoSuchElementException)) {
             throw execution.misfit("its body" + bug + omissions(), failure);
@@ -107,29 +112,25 @@ final class Bugs {
                         || history.get(failure).position() != position)) {
             failure--;
         }
-        return history.stream()
-                .skip(failure + 1L)
-                .filter(Replay::hasEffects)
-                .map(StoredRecord::name)
-                .distinct()
-                .toList();
+        return Replay.stepsIn(history.subList(failure + 1, history.size()));
     }
 
     int blockingStep() {
         return blockingStep;
     }
 
-    /** Returns the name of the step that has thrown an exception or one of its causes; empty if no step has. */
+    /** Names the step or child that has thrown an exception or one of its causes; empty if none has. */
     String origin(@Nullable Throwable failure) {
         StoredRecord step = delivered.get(fromStep(failure));
-        return step == null ? "" : step.name();
+        ChildFailure child = execution.childRetries.describe(failure);
+        return step != null ? step.name() : child != null ? child.text() : "";
     }
 
     private @Nullable Throwable fromStep(@Nullable Throwable failure) {
         return chain(failure).filter(delivered::containsKey).findFirst().orElse(null);
     }
 
-    private static Stream<Throwable> chain(@Nullable Throwable failure) {
+    static Stream<Throwable> chain(@Nullable Throwable failure) {
         return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES);
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,17 +28,27 @@ import org.jspecify.annotations.Nullable;
  * depend on the child's retention.
  */
 final class ChildRuns {
-    private static final String PREFIX = "child ";
+    static final String PREFIX = "child ";
+
+    private static final int NEVER = Integer.MAX_VALUE;
     private static final Method AWAIT = Waits.api(ChildRun.class, "await");
     private static final Method AWAIT_FIRST =
             Waits.api(Workflows.class, "awaitFirst", Collection.class, Duration.class);
 
     private final Execution execution;
 
-    /** The children whose outcome the body has not received, by their ids. */
+    /** The children whose outcome the body has not received, by the ids of their messages. */
     private final Map<UUID, Child<?>> unfinished = new HashMap<>();
 
-    private boolean hasStarted;
+    private final Map<Integer, Child<?>> byPosition = new LinkedHashMap<>();
+
+    /** The outcomes that have arrived since a retry for no known child. The retry may have set its start aside. */
+    private final Map<UUID, StoredRecord> early = new HashMap<>();
+
+    private boolean hasRetried;
+
+    /** Orders the moments at which the body starts a child, or sees its end. */
+    private int moment;
 
     ChildRuns(Execution execution) {
         this.execution = execution;
@@ -62,9 +73,9 @@ final class ChildRuns {
             throw execution.cancel();
         }
         Object[] identity = Values.PLAIN.decodeArray(record.payload(), Fingerprint.BYTES);
-        Child<T> child = new Child<>(workflow, (String) identity[1], position);
-        unfinished.put((UUID) identity[0], child);
-        hasStarted = true;
+        Child<T> child = new Child<>(call.served(), (UUID) identity[0], (String) identity[1], position);
+        byPosition.put(position, child);
+        child.expectOutcome();
         execution.continueAfterStep(record, null);
         return child;
     }
@@ -81,7 +92,7 @@ final class ChildRuns {
         // This process owns the child within the commit, so that it can append the link.
         StoredRun child = served.newRun(id, key, RunState.RUNNING, now, 0);
         StoredRecord start = new StoredRecord(0, 0, Kind.START, "", now, 0, "", call.encode(execution));
-        StoredRecord link = new ParentLink(execution.run.name(), execution.run.key()).toRecord(now);
+        StoredRecord link = new ParentLink(execution.run.name(), execution.run.key(), 1).toRecord(now);
         byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});
         StoredRecord record = execution.record(position, Kind.RESULT, name, 0, null, arguments.followedBy(identity));
         execution.appendTogether(record, append -> {
@@ -117,10 +128,11 @@ final class ChildRuns {
         Optional<C> first = firstEnded(children);
         if (first.isEmpty()) {
             long due = execution.waits.recordDeadline(timeout);
-            while (first.isEmpty() && receive(due, AWAIT_FIRST)) {
+            while (first.isEmpty() && receive(due, AWAIT_FIRST, children)) {
                 first = firstEnded(children);
             }
         }
+        first.ifPresent(each -> own(each).noteSeen());
         return first;
     }
 
@@ -140,45 +152,79 @@ final class ChildRuns {
     }
 
     /** Receives the outcome of any child, and returns false instead at the due time. */
-    private boolean receive(long due, Method called) {
-        StoredRecord record = execution.waits.receiveOutcome(due, called);
+    private boolean receive(long due, Method called, List<? extends ChildRun<?>> awaited) {
+        String labels = RunViews.labels(
+                awaited.stream().map(this::own).map(each -> new RunReader.Awaited(each.workflow.name(), each.key)));
+        StoredRecord record = execution.waits.receiveOutcome(due, called, labels);
         if (record.kind() != Kind.MESSAGE) {
             return false;
         }
-        // The message has the id of its child, which may be one from before a continuation.
-        Child<?> child = unfinished.remove(Waits.messageId(record.payload()));
+        // The message may also be of an earlier attempt, or of a child from before a continuation.
+        UUID id = Objects.requireNonNull(Waits.messageId(record.payload()));
+        Child<?> child = unfinished.remove(id);
         if (child != null) {
             child.report = record;
+        } else if (hasRetried) {
+            early.put(id, record);
         }
         return true;
     }
 
     boolean hasStarted() {
-        return hasStarted;
+        return !byPosition.isEmpty();
     }
 
-    boolean hasUnfinished() {
-        return !unfinished.isEmpty();
+    /** Lets the body wait for an attempt of the child at a position, and returns that child. */
+    Child<?> expect(int position, int attempt) {
+        Child<?> child = Objects.requireNonNull(byPosition.get(position));
+        hasRetried = true;
+        if (child.attempt != attempt) {
+            unfinished.remove(child.messageId());
+            child.attempt = attempt;
+            child.expectOutcome();
+        }
+        return child;
+    }
+
+    /**
+     * Returns a failed child, and the children that the body had started, without seeing their end, when it got that
+     * child's exception. For null, returns those whose end it has not seen so far.
+     */
+    List<Child<?>> unseenBefore(@Nullable Child<?> failed) {
+        int limit = failed == null ? NEVER : failed.thrown;
+        return byPosition.values().stream()
+                .filter(each -> each == failed || (each.started < limit && each.seen >= limit))
+                .toList();
+    }
+
+    /** Returns whether a failure of the run has to cancel a child, or the history has begun to do so. */
+    boolean needCancellation() {
+        if (unfinished.isEmpty() || !execution.isLive()) {
+            return !unfinished.isEmpty();
+        }
+        execution.checkLive();
+        return execution.stored(() -> unfinished.values().stream()
+                .map(Child::find)
+                .anyMatch(run -> run != null && !run.state().hasEnded()));
     }
 
     /** Requests the cancellation of the unfinished children, newest first, and records that as their compensation. */
     void cancelUnfinished() {
-        List<UUID> ids = new ArrayList<>(unfinished.keySet());
-        ids.sort(Comparator.comparingInt(id -> -Objects.requireNonNull(unfinished.get(id)).position));
-        for (UUID id : ids) {
-            Child<?> child = Objects.requireNonNull(unfinished.get(id));
+        List<Child<?>> children = new ArrayList<>(unfinished.values());
+        children.sort(Comparator.comparingInt(each -> -each.position));
+        for (Child<?> child : children) {
             String name = PREFIX + child.workflow.name();
             if (execution.replay(-child.position, name, null) == null) {
                 execution.checkLive();
-                execution.stored(() -> cancel(child, id));
+                execution.stored(() -> cancel(child));
                 execution.append(execution.record(-child.position, Kind.RESULT, name, 0, null, new byte[0]));
             }
         }
     }
 
-    private boolean cancel(Child<?> child, UUID id) {
-        StoredRun run = execution.engine.store.find(child.workflow.name(), child.key);
-        if (run != null && run.id().equals(id) && !run.state().hasEnded()) {
+    private boolean cancel(Child<?> child) {
+        StoredRun run = child.find();
+        if (run != null && !run.state().hasEnded()) {
             try {
                 new RunHandle(execution.engine, run).cancel();
             } catch (WorkflowException expired) {
@@ -188,18 +234,63 @@ final class ChildRuns {
         return true;
     }
 
-    private final class Child<T extends @Nullable Object> implements ChildRun<T> {
+    /** A child as this execution of its parent knows it. */
+    final class Child<T extends @Nullable Object> implements ChildRun<T> {
         final Operation workflow;
         final String key;
         final int position;
+        final long keepFailed;
+        int attempt = 1;
+
+        /** The value of {@link Replay#passed} when {@link #await} first threw. */
+        int thrownAt;
+
+        private final UUID id;
+
+        // The moments at which the body has started it, first seen its end, and first got its exception.
+        private final int started = ++moment;
+        private int seen;
+        private int thrown;
 
         @Nullable
         StoredRecord report;
 
-        Child(Operation workflow, String key, int position) {
-            this.workflow = workflow;
+        Child(Served served, UUID id, String key, int position) {
+            this.workflow = served.operation;
+            this.keepFailed = served.keepFailed;
+            this.id = id;
             this.key = key;
             this.position = position;
+        }
+
+        private void expectOutcome() {
+            seen = NEVER;
+            thrown = NEVER;
+            report = early.remove(messageId());
+            if (report == null) {
+                unfinished.put(messageId(), this);
+            }
+        }
+
+        private void noteSeen() {
+            seen = Math.min(seen, ++moment);
+        }
+
+        UUID messageId() {
+            return ParentLink.messageId(id, attempt);
+        }
+
+        /** Reads its run; null if that has expired or was deleted. */
+        @Nullable
+        StoredRun find() {
+            StoredRun run = execution.engine.store.find(workflow.name(), key);
+            return run != null && run.id().equals(id) ? run : null;
+        }
+
+        boolean hasResult() {
+            return report != null
+                    && report.payload().length > Waits.ID_BYTES
+                    && report.payload()[Waits.ID_BYTES] != ParentLink.FAILED;
         }
 
         Execution parent() {
@@ -216,17 +307,28 @@ final class ChildRuns {
         public T await() {
             own(this);
             execution.checkHalt();
-            while (report == null) {
-                boolean unused = receive(execution.now() + Execution.FOREVER_MILLIS, AWAIT);
+            do {
+                while (report == null) {
+                    boolean unused = receive(execution.now() + Execution.FOREVER_MILLIS, AWAIT, List.of(this));
+                }
+            } while (execution.childRetries.replay(this));
+            noteSeen();
+            Execution.Outcome outcome = outcome(report);
+            if (outcome.failure() != null) {
+                if (thrown == NEVER) {
+                    thrown = moment;
+                    thrownAt = execution.history().passed();
+                }
+                execution.childRetries.delivered(outcome.failure(), this);
             }
-            return (T) outcome(report).get();
+            return (T) outcome.get();
         }
 
         private Execution.Outcome outcome(StoredRecord record) {
             int from = Waits.ID_BYTES + 1;
             if (record.payload().length < from) {
-                throw new WorkflowException(
-                        "The child " + key + " of " + workflow.name() + " was cancelled or abandoned", null);
+                String message = "The child " + key + " of " + workflow.name() + " was cancelled or abandoned";
+                return new Execution.Outcome(null, new WorkflowException(message, null));
             }
             try {
                 if (record.payload()[Waits.ID_BYTES] == ParentLink.FAILED) {

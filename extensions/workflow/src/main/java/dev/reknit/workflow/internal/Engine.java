@@ -77,6 +77,9 @@ final class Engine {
     /** Runs that this process owns without executing them, because the store failed. */
     private final Map<StoredRun, Halt> unreleased = new ConcurrentHashMap<>();
 
+    /** Held from counting the free slots until the claimed runs occupy them. */
+    private final Object claims = new Object();
+
     private volatile boolean closed;
     private long lastPoll = System.nanoTime();
 
@@ -195,6 +198,23 @@ final class Engine {
      */
     private void dispatch() {
         unreleased.forEach(this::release);
+        synchronized (claims) {
+            fillSlots();
+        }
+    }
+
+    /** Returns whether this thread has returned from a wait to a workflow whose own limit other runs have reached. */
+    boolean exceedsLimit() {
+        Workers pool = Workers.currentIfStrict();
+        if (pool == null) {
+            return false;
+        }
+        synchronized (claims) {
+            return pool.isOverfull();
+        }
+    }
+
+    private void fillSlots() {
         Map<Workers, Map<String, Served>> ready = new HashMap<>();
         served.forEach((version, each) -> {
             if (each.isClaiming()) {

@@ -26,7 +26,8 @@ final class Execution {
     /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
     static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
 
-    private static final long STORE_RETRY_MILLIS = 1000;
+    static final long STORE_RETRY_MILLIS = 1000;
+
     private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
     private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
     private static final int MAX_CLAIMS = 5;
@@ -44,6 +45,7 @@ final class Execution {
     final MockedSteps mocks;
     final Operation workflow;
     final ChildRuns children = new ChildRuns(this);
+    final ChildRetries childRetries = new ChildRetries(this);
     final Continuation continuation = new Continuation(this);
 
     /** Collects the calls of workflows while a lambda of the body is evaluated for them; otherwise null. */
@@ -294,6 +296,7 @@ final class Execution {
                 checkOutcome(failure);
                 // If the history continues, earlier code has begun to compensate the run, or the code does not fit.
                 if (history.isOver()) {
+                    childRetries.beginIfRequested(failure, Objects.requireNonNull(clock));
                     bugs.check(failure, hasTimedOut);
                 }
             }
@@ -310,14 +313,16 @@ final class Execution {
             finish(RunState.DONE, "", null, encodeResult(outcome.value()));
             return outcome;
         }
-        if (!undos.isEmpty() || children.hasUnfinished()) {
+        if (!undos.isEmpty() || children.needCancellation()) {
             recordClock();
             undoing = true;
             if (replay(0, "the compensation", null) == null) {
                 append(record(0, Kind.UNDO, "the compensation", 0, failure, report(failure)));
             }
+            compensate();
+        } else {
+            childRetries.retain(failure);
         }
-        compensate();
         String reason = failure.getClass().getName();
         finish(RunState.FAILED, reason, failure, Failures.encode(failure, workflow.values));
         if (background) {
@@ -358,13 +363,12 @@ final class Execution {
 
         StoredRecord last = record(0, Kind.END, bugs.origin(failure), 0, failure, payload);
         ParentLink parent = ParentLink.in(history.records());
-        boolean allowsRetry =
-                state == RunState.FAILED && undos.isEmpty() && parent == null && !children.hasUnfinished();
+        boolean allowsRetry = state == RunState.FAILED && !undoing && parent == null;
         long keep = allowsRetry ? Math.max(run.keep(), served.keepFailed) : run.keep();
         announce(last.index(), false);
         SimulatedRuns simulated = engine.simulated;
         if (simulated != null) {
-            simulated.remember(run, state, now() + keep, reason, last);
+            simulated.remember(run, state, now() + keep, reason, last, history.records());
         }
         Runnable release = () -> engine.store.release(run, state, now() + keep, reason, last);
         written(stored(() -> {
@@ -442,6 +446,10 @@ final class Execution {
         return history.records();
     }
 
+    Replay history() {
+        return history;
+    }
+
     int position() {
         return position;
     }
@@ -509,7 +517,8 @@ final class Execution {
 
     /** Returns whether this execution results from an operator's request to retry the run. */
     boolean isRetried() {
-        return PatchMarks.removeFrom(run.reason()).equals(Operations.RETRY);
+        String reason = PatchMarks.removeFrom(run.reason());
+        return reason.equals(Operations.RETRY) || reason.equals(Operations.FORCED_RETRY);
     }
 
     /** Returns whether the whole history has been replayed. */
@@ -555,6 +564,10 @@ final class Execution {
     private Optional<StoredRun> findOwned() {
         return Optional.ofNullable(engine.store.find(run.name(), run.key()))
                 .filter(each -> each.id().equals(run.id()) && each.epoch() == run.epoch());
+    }
+
+    boolean onlyReplays() {
+        return onlyReplays;
     }
 
     void checkLive() {
@@ -605,39 +618,6 @@ final class Execution {
         }
         if (served.isStopping()) {
             throw suspend(0, null);
-        }
-    }
-
-    /**
-     * Halts the execution before an atomic step runs, if the step's record could not commit in the step's transaction.
-     */
-    void checkJoinable() {
-        stored(() -> {
-            engine.store.checkJoinable();
-            return true;
-        });
-    }
-
-    /**
-     * Halts if an atomic step was rolled back because an object was busy. Such a failure is not the step's outcome, so
-     * the run waits.
-     */
-    void checkContention(Exception failure) {
-        if (CommitFailures.isContention(failure)) {
-            throw suspend(STORE_RETRY_MILLIS, null);
-        }
-    }
-
-    /**
-     * Halts unless a failed commit has certainly left no record. The next execution reads the result of the commit from
-     * the store.
-     */
-    void checkRolledBack(Exception failure, boolean keptInMemory) {
-        if (keptInMemory
-                || CommitFailures.isOfStore(failure)
-                || stored(() -> engine.store.history(run)).size() > history.size()) {
-            engine.report(failure);
-            throw suspend(STORE_RETRY_MILLIS, failure);
         }
     }
 
@@ -746,13 +726,17 @@ final class Execution {
         return halt(RunState.BLOCKED, now(), describe(reason, cause), cause);
     }
 
-    /**
-     * Blocks a run whose code does not fit its history. The run is replayed again, by this or another version of the
-     * code, after a delay. The delay equals the time for which the run has already been blocked, limited by a minimum
-     * and a maximum.
-     */
+    /** Blocks a run whose code does not fit its history. */
     Halt misfit(String problem, @Nullable Throwable cause) {
-        String reason = describe(Halt.MISFIT + problem, cause);
+        return blockUntilReplayed(Halt.MISFIT + problem, cause);
+    }
+
+    /**
+     * Blocks a run that is replayed again, by this or another version of the code, after a delay. The delay equals the
+     * time for which the run has already been blocked, limited by a minimum and a maximum.
+     */
+    Halt blockUntilReplayed(String problem, @Nullable Throwable cause) {
+        String reason = describe(problem, cause);
         StoredRecord first = history.sameBlock(reason);
         long delay = Math.max(MIN_MISFIT_DELAY_MILLIS, first == null ? 0 : now() - first.time());
         return halt(RunState.BLOCKED, now() + Math.min(delay, MAX_MISFIT_DELAY_MILLIS), reason, cause);

@@ -34,6 +34,6 @@ final class Halt extends Error {
      * Returns whether a blocked run is replayed again when it is due. That is safe, because a replay has no effects.
      */
     static boolean isRetriedAutomatically(String reason) {
-        return reason.startsWith(MISFIT) || reason.startsWith(MISMATCH);
+        return reason.startsWith(MISFIT) || reason.startsWith(MISMATCH) || reason.startsWith(ChildFailure.PREFIX);
     }
 }

@@ -36,6 +36,9 @@ final class MockedSteps {
     private final @Nullable MockitoAccess mockito;
     private final Map<Method, Integer> calls = new HashMap<>();
 
+    /** The first step that a mock has answered although the history has its record next. */
+    private @Nullable Method skipped;
+
     /** The call of a method with a number, in the history of a run that follows some earlier records. */
     private record Call(UUID run, long earlierRecords, Method method, int number) {}
 
@@ -103,6 +106,12 @@ final class MockedSteps {
             }
             outcomes(mock).put(call, Stubbed.of(outcome, method));
         }
+        StoredRecord next = execution.history().peek();
+        if (skipped == null
+                && next != null
+                && next.name().equals(step.name().isEmpty() ? method.getName() : step.name())) {
+            skipped = method;
+        }
         boolean isRolledBack = outcome.failure() != null
                 && (declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null);
         if (!step.undo().isEmpty() && !isRolledBack) {
@@ -114,6 +123,15 @@ final class MockedSteps {
             execution.undos.push(new Undo(UNRECORDED, undo, mock, values));
         }
         return outcome.get();
+    }
+
+    /** Returns why a replay of saved records has blocked its run. */
+    String explain(Halt stop) {
+        return skipped == null
+                ? stop.reason
+                : "its step " + skipped.getName() + " is called on a mock of "
+                        + skipped.getDeclaringClass().getName()
+                        + ", which does not replay its record; serve a real object, since a replay executes no step";
     }
 
     /** Compensates a stubbed step. A mock without state cannot run a private method. */

@@ -39,6 +39,9 @@ final class Operation {
     final boolean atomic;
     final @Nullable Method undo;
 
+    /** The simple name of the class, a dot and the name of the method. */
+    final String label;
+
     private final @Nullable Workflow workflow;
     private final @Nullable Step step;
     private final int keyIndex;
@@ -48,6 +51,7 @@ final class Operation {
     private Operation(Method method) {
         Declared declared = Declared.of(method);
         this.method = method;
+        label = method.getDeclaringClass().getSimpleName() + "." + method.getName();
         workflow = declared.annotation(Workflow.class);
         step = declared.annotation(Step.class);
         atomic = declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null;
@@ -115,9 +119,7 @@ final class Operation {
     }
 
     String name() {
-        return workflow().name().isEmpty()
-                ? method.getDeclaringClass().getSimpleName() + "." + method.getName()
-                : workflow().name();
+        return workflow().name().isEmpty() ? label : workflow().name();
     }
 
     /** Returns the name with the version, in the format of {@link StoredRun#workflow}. */

@@ -18,6 +18,9 @@ public final class Operations implements WorkflowsMXBean {
     /** The reason that is stored with a run to make it skip its pending retry delay. */
     static final String RETRY = "retry";
 
+    /** Like {@link #RETRY}, and confirms that a failed child may be resumed although a handler has called steps. */
+    static final String FORCED_RETRY = "forced retry";
+
     /** The reason of an abandoned run. */
     static final String ABANDONED = "abandoned without compensation";
 
@@ -154,14 +157,25 @@ public final class Operations implements WorkflowsMXBean {
 
     /** Returns why a retry of a run could continue past a compensation; empty if it cannot. */
     private String riskOfRetry(StoredRun run) {
-        if (run.state() != RunState.BLOCKED) {
-            return "";
+        return isStopped(run.state()) ? riskOfRetry(store.index().records(run)) : "";
+    }
+
+    private static boolean isStopped(RunState state) {
+        return state == RunState.BLOCKED || state == RunState.FAILED;
+    }
+
+    private static String riskOfRetry(List<StoredRecord> history) {
+        ChildFailure child = ChildFailure.in(history);
+        if (child != null
+                && history.get(history.size() - 1).kind() == Kind.END
+                && !obstacle(history).isEmpty()) {
+            return ""; // No confirmation would help.
         }
-        List<String> later = stepsOfHandler(store.index().records(run));
+        String later = child != null ? child.handlerSteps() : String.join(", ", stepsOfHandler(history));
         return later.isEmpty()
                 ? ""
-                : "After the failed step, its body has called " + String.join(", ", later)
-                        + ", which a retry does not reverse";
+                : "After the " + (child != null ? "failure of " + child.label() : "failed step")
+                        + ", its body has called " + later + ", which a retry does not reverse";
     }
 
     /** Returns the text of the value that a run has last published; null if there is none. */
@@ -173,10 +187,18 @@ public final class Operations implements WorkflowsMXBean {
                 .reduce(null, (earlier, later) -> later);
     }
 
+    /** Returns the first few children for which a run waits; none if their record cannot be read. */
+    public static List<Awaited> awaitedChildren(Report report) {
+        return report.summary().activity() == Activity.RECEIVING
+                        && !report.records().isEmpty()
+                ? RunViews.awaited(report.records().get(report.records().size() - 1))
+                : List.of();
+    }
+
     /** Returns whether only {@link #forceRetry} resumes a run. */
     public static boolean needsForce(Report report) {
-        return report.summary().run().state() == RunState.BLOCKED
-                && !stepsOfHandler(report.records().stream()
+        return isStopped(report.summary().run().state())
+                && !riskOfRetry(report.records().stream()
                                 .map(Detail::entry)
                                 .map(Operations::withoutPayload)
                                 .toList())
@@ -197,30 +219,58 @@ public final class Operations implements WorkflowsMXBean {
     }
 
     void retry(StoredRun run, boolean force) {
-        String risk = force ? "" : riskOfRetry(run);
-        if (!risk.isEmpty()) {
-            throw refusal(run, risk + ". Abandon the run, or confirm with --force or forceRetry.");
+        if (!isStopped(run.state()) && run.shownState() != RunState.WAITING) {
+            throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
         }
-        int records = switch (run.shownState()) {
-            case WAITING, BLOCKED -> ALL_RECORDS;
-            case FAILED -> recordsBeforeFailure(run);
-            default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
-        };
-        reset(run, RunState.WAITING, store.now(), RETRY, records);
+        boolean failed = run.state() == RunState.FAILED;
+        List<StoredRecord> history =
+                isStopped(run.state()) || force ? store.index().records(run) : List.of();
+        if (failed && !obstacle(history).isEmpty()) {
+            throw refusal(run, obstacle(history));
+        }
+        ChildFailure child = ChildFailure.in(history);
+        String ofChild = child == null || force ? "" : child.obstacle(store, run);
+        if (!ofChild.isEmpty()) {
+            throw refusal(
+                    run,
+                    "A retry would repeat nothing, because " + ofChild + ". Start a new run, or let the body catch the"
+                            + " child's exception, and replay it with --force or forceRetry.");
+        }
+        String risk = force ? "" : riskOfRetry(history);
+        if (!risk.isEmpty()) {
+            throw refusal(
+                    run,
+                    risk + (failed ? ". Delete" : ". Abandon") + " the run, or confirm with --force or forceRetry.");
+        }
+        int records = failed ? recordsBeforeFailure(history) : ALL_RECORDS;
+        reset(run, RunState.WAITING, store.now(), force && child != null ? FORCED_RETRY : RETRY, records);
+    }
+
+    /** Returns why not even a forced retry resumes the failed run with a history; empty if one does. */
+    private static String obstacle(List<StoredRecord> history) {
+        ParentLink parent = ParentLink.in(history);
+        if (parent != null) {
+            return "It is a child, and its parent may have acted on its failure. Retry the parent, " + parent.workflow()
+                    + " \"" + parent.key() + "\", or start a new run.";
+        }
+        if (!isCompensated(history)) {
+            return "";
+        }
+        ChildFailure child = ChildFailure.in(history);
+        return "Its steps were compensated"
+                + (child == null ? "" : " or its other children cancelled after the failure of " + child.label())
+                + ", so it cannot continue. Delete it, and start a new run.";
+    }
+
+    static boolean isCompensated(List<StoredRecord> history) {
+        return history.stream().anyMatch(each -> each.position() < 0 && !ParentLink.is(each));
     }
 
     /**
      * Returns the number of records that a retry keeps. Only a final failure of a step or a final timeout of a wait is
-     * dropped, because the body has handled any earlier one.
+     * dropped, because the body has handled any earlier one. It has handled all if a child's failure has ended it.
      */
-    private int recordsBeforeFailure(StoredRun run) {
-        List<StoredRecord> history = store.index().records(run);
-        if (ParentLink.in(history) != null) {
-            throw refusal(run, "It is a child, and its parent may have acted on its failure. Start a new run.");
-        }
-        if (history.stream().anyMatch(each -> each.position() < 0)) {
-            throw refusal(run, "Its steps were compensated, so it cannot continue. Delete it, and start a new run.");
-        }
+    static int recordsBeforeFailure(List<StoredRecord> history) {
         List<StoredRecord> body = history.stream()
                 .takeWhile(each -> each.kind() != Kind.UNDO && each.kind() != Kind.END)
                 .toList();
@@ -232,12 +282,13 @@ public final class Operations implements WorkflowsMXBean {
             last--;
         }
         if (last <= 0
+                || ChildFailure.in(history) != null
                 || (body.get(last).kind() != Kind.FAILURE && body.get(last).kind() != Kind.TIMEOUT)) {
             return body.size();
         }
         // Records before an earlier retry may have the same position, and must stay.
         int first = last;
-        for (int i = last - 1; i > 0 && body.get(i).kind() != Kind.RETRY; i--) {
+        for (int i = last - 1; i > 0 && body.get(i).kind() != Kind.RETRY && !ChildRetries.isRetry(body.get(i)); i--) {
             first = body.get(i).position() == body.get(last).position() ? i : first;
         }
         return first;

@@ -5,15 +5,18 @@ import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The parent of a child run, as the child's second record names it. That record is a patch, so a process of an earlier
  * release, which would not notify the parent, leaves the run to the others. Its position is negative, so no release
- * retries a failed child, on whose failure the parent may have acted. Neither its name nor an empty message is
- * encrypted, so an operator needs no encryption key to abandon a child.
+ * retries a failed child without its parent, which may have acted on the failure. Neither its name nor an empty message
+ * is encrypted, so an operator needs no encryption key to abandon a child.
+ *
+ * @param attempt 1 at first; each {@linkplain ChildRetries retry} raises it
  */
-record ParentLink(String workflow, String key) {
+record ParentLink(String workflow, String key, int attempt) {
     /**
      * The first byte of the message to the parent, which the payload of the child's last record follows. The message of
      * a cancelled child is empty.
@@ -23,6 +26,10 @@ record ParentLink(String workflow, String key) {
     private static final byte DONE = 0;
 
     private static final String PREFIX = "parent ";
+
+    /** Keeps a retried child from the releases that would send its outcome with the id of the first attempt. */
+    private static final String RETRIED = "retried by " + PREFIX;
+
     private static final char SEPARATOR = '\t';
 
     /** Returns the link in a history; null unless the run is a child. */
@@ -32,15 +39,29 @@ record ParentLink(String workflow, String key) {
         }
         String name = history.get(1).name();
         int separator = name.indexOf(SEPARATOR);
-        return new ParentLink(name.substring(PREFIX.length(), separator), name.substring(separator + 1));
+        return new ParentLink(
+                name.substring(name.indexOf(PREFIX) + PREFIX.length(), separator),
+                name.substring(separator + 1),
+                Math.max(1, history.get(1).attempt()));
     }
 
     static boolean is(StoredRecord record) {
-        return record.kind() == Kind.PATCH && record.name().startsWith(PREFIX);
+        return record.kind() == Kind.PATCH
+                && (record.name().startsWith(PREFIX) || record.name().startsWith(RETRIED));
+    }
+
+    boolean names(StoredRun run) {
+        return workflow.equals(run.name()) && key.equals(run.key());
+    }
+
+    /** Returns the id of the message with the outcome of one attempt of a child. */
+    static UUID messageId(UUID child, int attempt) {
+        return attempt == 1 ? child : Served.hash(child.toString(), Integer.toString(attempt));
     }
 
     StoredRecord toRecord(long time) {
-        return new StoredRecord(1, -1, Kind.PATCH, PREFIX + workflow + SEPARATOR + key, time, 0, "", new byte[0]);
+        String name = (attempt == 1 ? PREFIX : RETRIED) + workflow + SEPARATOR + key;
+        return new StoredRecord(1, -1, Kind.PATCH, name, time, attempt == 1 ? 0 : attempt, "", new byte[0]);
     }
 
     /** Runs the write that ends a child, and sends the outcome to its parent in the same commit. */
@@ -58,7 +79,9 @@ record ParentLink(String workflow, String key) {
             return;
         }
         store.together(() -> {
-            store.inbox().send(new Message(child.id(), workflow, key, Message.INTERNAL, now, now, payload));
+            store.inbox()
+                    .send(new Message(
+                            messageId(child.id(), attempt), workflow, key, Message.INTERNAL, now, now, payload));
             write.run();
         });
     }

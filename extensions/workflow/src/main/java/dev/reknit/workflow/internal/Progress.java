@@ -44,7 +44,9 @@ final class Progress {
             Activity activity = row.owner().isEmpty() ? Activity.QUEUED : Activity.EXECUTING;
             return new RunProgress(activity, step.orElse(""), Optional.empty(), steps, unread);
         }
-        Optional<Instant> until = Optional.of(Instant.ofEpochMilli(due));
+        boolean isUnlimited = last.name().equals(StoredRun.RECEIVING + RunStore.Message.INTERNAL)
+                && due - last.time() > Execution.FOREVER_MILLIS / 2;
+        Optional<Instant> until = isUnlimited ? Optional.empty() : Optional.of(Instant.ofEpochMilli(due));
         return switch (last.kind()) {
             case SLEEP -> new RunProgress(Activity.SLEEPING, "", until, steps, unread);
             case ATTEMPT -> new RunProgress(Activity.RETRYING, last.name(), until, steps, unread);
@@ -55,8 +57,8 @@ final class Progress {
     }
 
     private static String failedStep(StoredRecord last, List<StoredRecord> history) {
-        return last.kind() == Kind.END
-                ? last.name()
+        return last.position() == 0
+                ? RunViews.origin(last)
                 : history.stream()
                         .filter(each -> last.kind() == Kind.BLOCK
                                 && each.kind() == Kind.FAILURE

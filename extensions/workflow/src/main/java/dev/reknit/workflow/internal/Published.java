@@ -65,7 +65,7 @@ final class Published {
         return ByteBuffer.wrap(record.payload()).getInt();
     }
 
-    private static Optional<StoredRecord> latest(List<StoredRecord> history) {
+    static Optional<StoredRecord> latest(List<StoredRecord> history) {
         return history.stream().filter(Published::is).reduce((earlier, later) -> later);
     }
 

@@ -47,6 +47,10 @@ final class Replay {
             if (each.kind() == Kind.RETRY) {
                 setAsideFrom(each.position());
             } else if (each.kind() != Kind.BLOCK) {
+                int first = ChildRetries.firstSetAside(each);
+                if (first > 0) {
+                    setAsideFrom(first);
+                }
                 stored.add(each);
                 setAside.remove(each.position());
             }
@@ -146,9 +150,23 @@ final class Replay {
         return !places.isEmpty();
     }
 
-    /** Returns whether a record shows that the body has acted on something outside of its run. */
-    static boolean hasEffects(StoredRecord record) {
-        return isOfStep(record) || record.kind() == Kind.UNSAVED;
+    /** Returns the number of records that this execution has replayed or appended. */
+    int passed() {
+        return next + appended.size();
+    }
+
+    /** Returns the records that follow an earlier value of {@link #passed}. */
+    List<StoredRecord> since(int passed) {
+        return Stream.concat(stored.stream(), appended.stream()).skip(passed).toList();
+    }
+
+    /** Returns the names of the steps and children by which some records have acted outside of their run. */
+    static List<String> stepsIn(List<StoredRecord> records) {
+        return records.stream()
+                .filter(each -> isOfStep(each) || each.kind() == Kind.UNSAVED)
+                .map(StoredRecord::name)
+                .distinct()
+                .toList();
     }
 
     private static boolean isOfStep(StoredRecord record) {

@@ -10,6 +10,7 @@ import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.internal.WorkflowsMXBean.Action;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,7 @@ final class RunHandle implements WorkflowRun {
         String what = switch (state) {
             case BLOCKED ->
                 "is blocked: " + reason + (cause != null && Misuse.is(cause) ? ": " + cause.getMessage() : "")
-                        + (Halt.isRetriedAutomatically(reason)
+                        + (Halt.isRetriedAutomatically(reason) && !reason.startsWith(ChildFailure.PREFIX)
                                 ? ". It continues by itself once its code is restored or fixed"
                                 : ". Retry, cancel or abandon it with reknit runs");
             case CANCELLED ->
@@ -93,7 +94,10 @@ final class RunHandle implements WorkflowRun {
     public <T> Optional<T> published(Class<T> type) {
         Values values =
                 served != null ? served.operation.valuesOf(type) : new Values(type.getClassLoader(), Stream.of(type));
-        return Published.read(run, store.history(current()), type, values);
+        StoredRun current = current();
+        List<StoredRecord> history = store.history(current);
+        boolean hasExpired = history.isEmpty() && current.state().hasEnded();
+        return Published.read(run, hasExpired ? expired().published() : history, type, values);
     }
 
     private String reason(StoredRun stopped) {

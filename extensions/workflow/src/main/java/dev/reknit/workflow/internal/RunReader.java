@@ -73,6 +73,9 @@ public interface RunReader {
     /** A message that no run has received, without its payload. */
     record Unread(String name, long sent) {}
 
+    /** A child for which its parent waits. */
+    record Awaited(String name, String key) {}
+
     /** A run and its records, oldest first. */
     record History(Run run, List<Entry> records) {}
 
@@ -164,7 +167,10 @@ public interface RunReader {
             String message,
             String owner) {}
 
-    /** A record with the message and stack trace of its exception, the text of its published value, or empty strings. */
+    /**
+     * A record with the message and stack trace of its exception. The message may instead be the text of a published
+     * value, or name the awaited children. Both strings may be empty.
+     */
     record Detail(Entry entry, String message, String trace) {}
 
     /** A run and the details of its records, oldest first. */

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.RunReader.Activity;
+import dev.reknit.workflow.internal.RunReader.Awaited;
 import dev.reknit.workflow.internal.RunReader.Detail;
 import dev.reknit.workflow.internal.RunReader.Entry;
 import dev.reknit.workflow.internal.RunReader.Run;
@@ -13,12 +14,16 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Converts stored runs and records into the types of {@link RunReader}. */
 final class RunViews {
     private static final int PAGE = 10_000;
     private static final String ENCRYPTED = "(encrypted; pass --key-file or --key-variable)";
+    private static final int MAX_AWAITED = 5;
+    private static final Pattern LABEL = Pattern.compile("(.*?) \"(.*?)\"(?:\n|\\z)", Pattern.DOTALL);
 
     private RunViews() {}
 
@@ -48,11 +53,34 @@ final class RunViews {
         if (Published.is(record)) {
             return new Detail(of(record), record.payload().length == 0 ? ENCRYPTED : Published.text(record), "");
         }
+        if (record.kind() == Kind.AWAIT) {
+            return new Detail(of(record), Waits.awaitedIn(record), "");
+        }
         if (!record.error().isEmpty() && record.payload().length == 0 && record.kind() != Kind.UNDO) {
             return new Detail(of(record), ENCRYPTED, "");
         }
         FailureReport report = FailureReport.in(record);
         return report == null ? new Detail(of(record), "", "") : new Detail(of(record), report.text(), report.trace());
+    }
+
+    /** Returns the text by which the record of a wait names its first few children. */
+    static String labels(Stream<Awaited> children) {
+        return children.limit(MAX_AWAITED)
+                .map(each -> each.name() + " \"" + each.key() + "\"")
+                .collect(Collectors.joining("\n"));
+    }
+
+    static List<Awaited> awaited(Detail record) {
+        return LABEL.matcher(record.entry().kind().equals(Kind.AWAIT.name()) ? record.message() : "")
+                .results()
+                .map(each -> new Awaited(each.group(1), each.group(2)))
+                .toList();
+    }
+
+    /** Returns the step or child that the last record of a run names as the source of its exception. */
+    static String origin(StoredRecord last) {
+        ChildFailure child = ChildFailure.in(last);
+        return child != null ? child.step() : last.kind() == Kind.END ? last.name() : "";
     }
 
     static Summary summary(Row row) {
@@ -69,7 +97,7 @@ final class RunViews {
         String step = switch (activity) {
             case RETRYING -> last.name();
             case RECEIVING -> last.name().substring(StoredRun.RECEIVING.length());
-            default -> last.kind() == Kind.END ? last.name() : "";
+            default -> origin(last);
         };
         return new Summary(
                 of(run),

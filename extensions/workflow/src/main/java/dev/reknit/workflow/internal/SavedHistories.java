@@ -125,10 +125,12 @@ public final class SavedHistories {
         Execution execution = new Execution(served, run, false);
         Halt stop = execution.verify(history);
         if (execution.needsOtherOrder()) {
-            stop = execution.inOtherOrder().verify(history);
+            execution = execution.inOtherOrder();
+            stop = execution.verify(history);
         }
         if (stop.state == RunState.BLOCKED) {
-            throw new AssertionError("The run in " + place + " would be blocked: " + stop.reason, stop.getCause());
+            throw new AssertionError(
+                    "The run in " + place + " would be blocked: " + execution.mocks.explain(stop), stop.getCause());
         }
     }
 }

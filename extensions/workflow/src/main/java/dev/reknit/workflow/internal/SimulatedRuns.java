@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal;
 import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.RunState;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +30,8 @@ final class SimulatedRuns implements Simulation.Source {
 
     private volatile boolean closed;
 
-    /** A run after its end, with its last record. */
-    record Ended(StoredRun run, StoredRecord last) {}
+    /** A run after its end, with its last record and that of its published value, if any. */
+    record Ended(StoredRun run, StoredRecord last, List<StoredRecord> published) {}
 
     SimulatedRuns(Simulation simulation, Runnable wakePoller) {
         this.wakePoller = wakePoller;
@@ -60,7 +61,8 @@ final class SimulatedRuns implements Simulation.Source {
         }
     }
 
-    void remember(StoredRun run, RunState state, long expires, String reason, StoredRecord last) {
+    void remember(
+            StoredRun run, RunState state, long expires, String reason, StoredRecord last, List<StoredRecord> history) {
         StoredRun row = new StoredRun(
                 run.name(),
                 run.key(),
@@ -74,7 +76,9 @@ final class SimulatedRuns implements Simulation.Source {
                 0,
                 run.cancelled(),
                 reason);
-        ended.put(run.id(), new Ended(row, last));
+        ended.put(
+                run.id(),
+                new Ended(row, last, Published.latest(history).stream().toList()));
     }
 
     /** Returns a run that has ended in this process and has expired since; null for any other run. */

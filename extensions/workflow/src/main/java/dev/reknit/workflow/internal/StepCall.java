@@ -204,7 +204,8 @@ final class StepCall implements DurableAttempts {
             Object result = unit.run(() -> {
                 AtomicUnit transaction = Objects.requireNonNull(AtomicUnit.current());
                 transaction.delegateLimit();
-                execution.checkJoinable();
+                transaction.nameAfter(operation.label);
+                checkJoinable();
                 Object value = hooked(body);
                 if (!transaction.isRolledBack()) {
                     staged = execution.write(savedResultRecord(value));
@@ -217,12 +218,48 @@ final class StepCall implements DurableAttempts {
             return result;
         } catch (Exception failure) {
             if (staged != null && outcome == null) {
-                execution.checkRolledBack(failure, unit.isCommitted());
+                checkRolledBack(failure, unit.isCommitted());
             }
-            execution.checkContention(failure);
+            checkContention(failure);
             throw failure;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /**
+     * Halts the execution before an atomic step runs, if the step's record could not commit in the step's transaction.
+     */
+    private void checkJoinable() {
+        execution.stored(() -> {
+            execution.engine.store.checkJoinable();
+            return true;
+        });
+    }
+
+    /**
+     * Halts if an atomic step was rolled back because an object was busy. Such a failure is not the step's outcome, so
+     * the run waits.
+     */
+    private void checkContention(Exception failure) {
+        if (CommitFailures.isContention(failure)) {
+            throw execution.suspend(Execution.STORE_RETRY_MILLIS, null);
+        }
+    }
+
+    /**
+     * Halts unless a failed commit has certainly left no record. The next execution reads the result of the commit from
+     * the store.
+     */
+    private void checkRolledBack(Exception failure, boolean keptInMemory) {
+        if (keptInMemory
+                || CommitFailures.isOfStore(failure)
+                || execution
+                                .stored(() -> execution.engine.store.history(execution.run))
+                                .size()
+                        > execution.history().size()) {
+            execution.engine.report(failure);
+            throw execution.suspend(Execution.STORE_RETRY_MILLIS, failure);
         }
     }
 

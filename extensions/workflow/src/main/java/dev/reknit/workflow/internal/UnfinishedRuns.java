@@ -75,9 +75,11 @@ final class UnfinishedRuns {
         }
         execution.patches.forEachDeclined(patch -> add(oldBranches, patch, run));
         boolean isKnown = run.state() == RunState.BLOCKED
-                && (run.reason().equals(stop.reason) || isBlockedBy(execution.bugs.blockingStep(), history));
+                && (run.reason().equals(stop.reason)
+                        || isBlockedBy(execution.bugs.blockingStep(), history)
+                        || isBlockedByChild(stop, history));
         if (stop.state == RunState.BLOCKED && !isKnown) {
-            add(stuck, stop.reason, run);
+            add(stuck, execution.mocks.explain(stop), run);
             firstCause = firstCause == null ? stop.getCause() : firstCause;
         }
     }
@@ -86,6 +88,16 @@ final class UnfinishedRuns {
     private static boolean isBlockedBy(int step, List<StoredRecord> history) {
         StoredRecord block = new Replay(history).lastBlock();
         return step != 0 && block != null && block.position() == step;
+    }
+
+    /** Release cbcd321e has reported the exception of a child as one of the body. */
+    private static boolean isBlockedByChild(Halt stop, List<StoredRecord> history) {
+        StoredRecord block = new Replay(history).lastBlock();
+        Throwable cause = stop.getCause();
+        return stop.reason.startsWith(ChildFailure.PREFIX)
+                && block != null
+                && cause != null
+                && block.error().equals(cause.getClass().getName());
     }
 
     /** Returns the run as the next process would get it. The counts decide whether it may take a patch. */

@@ -7,6 +7,7 @@ import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -85,7 +86,7 @@ final class Waits {
         boolean beginsNow = millis >= 0 && execution.isWaitStartNow();
         // If the message has another type, the check blocks the run before the message is consumed.
         StoredRecord record = take(
-                new Wanted(position, topic, RECEIVE_METHOD),
+                new Wanted(position, topic, RECEIVE_METHOD, ""),
                 execution.waitStart() + millis,
                 beginsNow,
                 message -> decode(message, type, values));
@@ -107,15 +108,23 @@ final class Waits {
     }
 
     /** Waits for the outcome of any child, and returns the record of its message or of the timeout. */
-    StoredRecord receiveOutcome(long due, Method called) {
-        StoredRecord record =
-                take(new Wanted(execution.nextPosition(), Message.INTERNAL, called), due, false, message -> {});
+    StoredRecord receiveOutcome(long due, Method called, String children) {
+        StoredRecord record = take(
+                new Wanted(execution.nextPosition(), Message.INTERNAL, called, children), due, false, message -> {});
         execution.continueAfterWait(record.time());
         return record;
     }
 
-    /** A wait for a message, with the method that the body has called. */
-    private record Wanted(int position, String topic, Method called) {}
+    /** A wait for a message, with the method that the body has called, and the labels of any awaited children. */
+    private record Wanted(int position, String topic, Method called, String children) {
+        byte[] payload(long due) {
+            byte[] text = children.getBytes(StandardCharsets.UTF_8);
+            return ByteBuffer.allocate(Long.BYTES + text.length)
+                    .putLong(due)
+                    .put(text)
+                    .array();
+        }
+    }
 
     /** Returns the record of a message or timeout. A new message must pass a check before it is recorded. */
     private StoredRecord take(Wanted wanted, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
@@ -211,6 +220,7 @@ final class Waits {
     private @Nullable Message awaitMessage(Wanted wanted, long due, boolean begun, boolean beginsNow) {
         execution.checkLive();
         String topic = wanted.topic;
+        boolean forChild = topic.equals(Message.INTERNAL);
         String name = StoredRun.RECEIVING + topic;
         long keepsThread = begun || received.size() < LOOP_MESSAGES
                 ? Long.MIN_VALUE
@@ -224,20 +234,17 @@ final class Waits {
                 return message;
             }
             boolean isSafe = Unwinding.isSafe(workflow, wanted.called);
-            boolean lingers = isSafe && execution.now() < keepsThread && Workers.hasSpareThread();
+            boolean lingers = isSafe && execution.now() < keepsThread && Workers.hasSpareThread(forChild);
             if (!recorded) {
-                StoredRecord await = execution.record(wanted.position, Kind.AWAIT, name, 0, null, bytes(due));
+                StoredRecord await = execution.record(wanted.position, Kind.AWAIT, name, 0, null, wanted.payload(due));
                 execution.written(lingers ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
             }
             boolean mayHalt = !execution.isCancelled() && isSafe;
             if (mayHalt && !lingers) {
                 throw execution.park(due, name);
             }
-            awaitOnThread(
-                    mayHalt ? Math.min(due, keepsThread) : due,
-                    topic.equals(Message.INTERNAL),
-                    () -> next(topic, due) != null);
-            if (mayHalt && execution.stored(execution.engine.store::isPaused)) {
+            awaitOnThread(mayHalt ? Math.min(due, keepsThread) : due, forChild, () -> next(topic, due) != null);
+            if (mayHalt && (execution.engine.exceedsLimit() || execution.stored(execution.engine.store::isPaused))) {
                 throw execution.park(due, name);
             }
         }
@@ -369,6 +376,12 @@ final class Waits {
 
     static long dueIn(StoredRecord record) {
         return ByteBuffer.wrap(record.payload()).getLong();
+    }
+
+    /** Returns the labels of the children in the record of a wait. */
+    static String awaitedIn(StoredRecord record) {
+        int length = record.payload().length - Long.BYTES;
+        return length <= 0 ? "" : new String(record.payload(), Long.BYTES, length, StandardCharsets.UTF_8);
     }
 
     private static byte[] bytes(long time) {
