@@ -55,13 +55,17 @@ public final class Secrets {
     /** Masks the credentials of URLs, bearer tokens and {@code password=…} in a text, and truncates a long one. */
     public static String mask(String text) {
         // Masks twice as much text as is kept, so that a URL that crosses the length limit is still recognized.
-        String start = text.substring(0, Math.min(text.length(), 2 * MAX_LENGTH));
-        String masked = URL.matcher(start).replaceAll(url -> Matcher.quoteReplacement(Redaction.of(url.group())));
-        masked = HEADER.matcher(masked).replaceAll("$1" + MASK);
-        masked = ASSIGNMENT.matcher(masked).replaceAll("$1" + MASK);
+        String masked = maskWhole(text.substring(0, Math.min(text.length(), 2 * MAX_LENGTH)));
         return text.length() <= MAX_LENGTH
                 ? masked
                 : masked.substring(0, Math.min(masked.length(), MAX_LENGTH)) + "… (" + text.length() + " characters)";
+    }
+
+    /** Like {@link #mask}, but does not truncate the text. */
+    public static String maskWhole(String text) {
+        String masked = URL.matcher(text).replaceAll(url -> Matcher.quoteReplacement(Redaction.of(url.group())));
+        masked = HEADER.matcher(masked).replaceAll("$1" + MASK);
+        return ASSIGNMENT.matcher(masked).replaceAll("$1" + MASK);
     }
 
     /** Returns a copy of a view with all its strings masked. Records become maps. */

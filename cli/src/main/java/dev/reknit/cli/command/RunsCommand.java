@@ -10,6 +10,7 @@ import dev.reknit.cli.process.LiveProcess;
 import dev.reknit.cli.render.RunTexts;
 import dev.reknit.cli.text.Table;
 import dev.reknit.cli.text.Texts;
+import dev.reknit.console.Secrets;
 import dev.reknit.runtime.config.Durations;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
@@ -270,9 +271,8 @@ public final class RunsCommand implements Callable<Integer> {
 
     private int print(RunReader runs) {
         PrintWriter out = spec.commandLine().getOut();
-        boolean blocked = name == null || key == null
-                ? list(runs, out)
-                : show(RunTexts.report(runs, name, key), runs.unread(name, key), out);
+        boolean blocked =
+                name == null || key == null ? list(runs, out) : show(runs, RunTexts.report(runs, name, key), out);
         if (runs.isPaused()) {
             spec.commandLine().getErr().println("The store's workflows are paused. The action resume continues them.");
         }
@@ -332,6 +332,7 @@ public final class RunsCommand implements Callable<Integer> {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>(Json.components(summary.run()));
         fields.putAll(Json.components(summary));
         fields.remove("run");
+        fields.put("message", Secrets.maskWhole(summary.message()));
         return fields;
     }
 
@@ -343,8 +344,11 @@ public final class RunsCommand implements Callable<Integer> {
     }
 
     /** Shows a run, and returns whether it is blocked. */
-    private boolean show(Report report, List<RunReader.Unread> unread, PrintWriter out) {
+    private boolean show(RunReader runs, Report stored, PrintWriter out) {
+        Report report = masked(stored);
         Run run = report.summary().run();
+        List<RunReader.Unread> unread = runs.unread(run.name(), run.key());
+        List<Summary> children = RunTexts.awaitedChildren(runs, stored);
         String published = Operations.published(report);
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
@@ -356,11 +360,13 @@ public final class RunsCommand implements Callable<Integer> {
             if (published != null) {
                 all.put("published", published);
             }
+            if (!children.isEmpty()) {
+                all.put("awaited", children.stream().map(RunsCommand::fields).toList());
+            }
             out.println(Json.of(all));
         } else {
-            String detail = detail(report.summary());
-            out.println(RunTexts.label(run.name(), run.key()) + ", version " + run.version() + ", " + word(run.state())
-                    + (detail.isEmpty() ? "" : ": " + detail));
+            out.println(headline(report.summary()));
+            children.forEach(each -> out.println("Awaited child: " + headline(each)));
             if (published != null) {
                 out.println("Published: " + Texts.plain(published));
             }
@@ -370,6 +376,22 @@ public final class RunsCommand implements Callable<Integer> {
         return run.state() == RunState.BLOCKED;
     }
 
+    private static Report masked(Report report) {
+        return new Report(
+                report.summary(),
+                report.records().stream()
+                        .map(each -> new Detail(
+                                each.entry(), Secrets.maskWhole(each.message()), Secrets.maskWhole(each.trace())))
+                        .toList());
+    }
+
+    private static String headline(Summary summary) {
+        Run run = summary.run();
+        String detail = detail(summary);
+        return RunTexts.label(run.name(), run.key()) + ", version " + run.version() + ", " + word(run.state())
+                + (detail.isEmpty() ? "" : ": " + detail);
+    }
+
     /** Prints the records of a run, followed by the latest stack trace. */
     private static void printRecords(List<Detail> records, PrintWriter out) {
         Table table = new Table("TIME", "RECORD", ">STEP", "NAME", ">ATTEMPT", "EXCEPTION");
@@ -377,7 +399,8 @@ public final class RunsCommand implements Callable<Integer> {
         for (Detail record : records) {
             Entry each = record.entry();
             boolean isNote = each.kind().equals("PATCH");
-            String exception = each.error() + (isNote || record.message().isEmpty() ? "" : ": " + record.message());
+            String exception = each.error()
+                    + (each.error().isEmpty() || record.message().isEmpty() ? "" : ": " + record.message());
             table.add(
                     time(each.time()),
                     word(each.kind()),
@@ -404,7 +427,7 @@ public final class RunsCommand implements Callable<Integer> {
     }
 
     private static String detail(Summary summary) {
-        return Texts.plain(RunTexts.detail(summary, RunsCommand::time));
+        return Texts.plain(Secrets.maskWhole(RunTexts.detail(summary, RunsCommand::time)));
     }
 
     private static String count(int value) {

@@ -33,6 +33,11 @@ final class ConsoleRuns {
             int omitted = Math.max(0, records.size() - MAX_RECORDS);
             List<RunReader.Unread> unread = runs.unread(query.text("name"), query.text("key"));
             return page.verbatim("run", row(report.summary()))
+                    .verbatim(
+                            "awaited",
+                            RunTexts.awaitedChildren(runs, report).stream()
+                                    .map(ConsoleRuns::row)
+                                    .toList())
                     .with("actions", actions(report))
                     .with("published", Operations.published(report))
                     .with("omitted", omitted)
@@ -77,7 +82,7 @@ final class ConsoleRuns {
                 report.records().stream().anyMatch(each -> each.entry().position() < 0);
         List<String> actions = new ArrayList<>();
         if ((state == RunState.BLOCKED && !Operations.needsForce(report))
-                || (state == RunState.FAILED && !compensated)
+                || (state == RunState.FAILED && !compensated && !Operations.needsForce(report))
                 || (state == RunState.WAITING && summary.activity() == RunReader.Activity.RETRYING)) {
             actions.add("retry");
         }

@@ -12,20 +12,21 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds the runs that need attention, and groups them by workflow, step and exception message for the overview. */
+/** Finds the runs that need attention, and groups them by workflow, step and exception for the overview. */
 final class RunProblems {
     /** The number of runs that are read in each state. */
     private static final int SAMPLE = 200;
 
     private static final int MAX_EXECUTING = 2_000;
 
-    /** The number of lines for one workflow and kind of problem. Messages may differ in every run. */
+    /** The number of lines for one workflow and kind of problem. */
     private static final int MAX_GROUPS = 6;
 
     private static final long RECENT_MILLIS = TimeUnit.HOURS.toMillis(1);
@@ -152,7 +153,8 @@ final class RunProblems {
     private static List<List<Summary>> groups(List<Summary> runs) {
         List<List<Summary>> all = new ArrayList<>();
         for (List<Summary> ofWorkflow : groupBy(runs, each -> each.run().name())) {
-            List<List<Summary>> groups = groupBy(ofWorkflow, RunProblems::cause);
+            List<List<Summary>> groups = new ArrayList<>();
+            groupBy(ofWorkflow, RunProblems::cause).forEach(each -> groups.addAll(byRecurringMessage(each)));
             groups.sort(Comparator.comparingInt(each -> -each.size()));
             int separate = groups.size() <= MAX_GROUPS ? groups.size() : MAX_GROUPS - 1;
             all.addAll(groups.subList(0, separate));
@@ -169,12 +171,28 @@ final class RunProblems {
                 .values());
     }
 
-    /** Returns the step, exception and message of a run. Its own key does not distinguish a message. */
+    /** Returns the step and the class of the exception, and why a run is blocked unless a child is the cause. */
     private static List<String> cause(Summary summary) {
         Run run = summary.run();
-        String message =
-                summary.message().replaceAll("(?<![\\p{L}\\d])" + Pattern.quote(run.key()) + "(?![\\p{L}\\d])", "");
-        return List.of(summary.step(), run.state() == RunState.BLOCKED ? run.reason() : "", summary.error(), message);
+        boolean needsReason = run.state() == RunState.BLOCKED && summary.step().isEmpty();
+        return List.of(summary.step(), needsReason ? run.reason() : "", summary.error());
+    }
+
+    /**
+     * Gives each message that several runs share a group of its own, because one general class, such as
+     * {@code IllegalStateException}, may stand for unrelated problems. The other runs stay together.
+     */
+    private static List<List<Summary>> byRecurringMessage(List<Summary> runs) {
+        Map<String, Long> counts =
+                runs.stream().collect(Collectors.groupingBy(RunProblems::wording, Collectors.counting()));
+        return groupBy(runs, each -> Optional.of(wording(each)).filter(text -> counts.getOrDefault(text, 0L) > 1));
+    }
+
+    /** Returns the message of a run without its key and without numbers. */
+    private static String wording(Summary summary) {
+        return summary.message()
+                .replaceAll("(?<![\\p{L}\\d])" + Pattern.quote(summary.run().key()) + "(?![\\p{L}\\d])", "")
+                .replaceAll("\\d[\\d.,]*", "");
     }
 
     private void addIfOverdue(Count count) {

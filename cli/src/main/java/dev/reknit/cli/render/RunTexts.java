@@ -3,6 +3,7 @@ package dev.reknit.cli.render;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunReader.Activity;
 import dev.reknit.workflow.internal.RunReader.Report;
@@ -79,6 +80,14 @@ public final class RunTexts {
                             : " Unread messages for that key: " + unread.size() + " (" + names + ")."));
         }
         return report;
+    }
+
+    /** Returns the situation of the first few children for which a run waits. */
+    public static List<Summary> awaitedChildren(RunReader runs, Report parent) {
+        return Operations.awaitedChildren(parent).stream()
+                .flatMap(each -> Stream.ofNullable(runs.report(each.name(), each.key())))
+                .map(Report::summary)
+                .toList();
     }
 
     public static String label(String name, String key) {

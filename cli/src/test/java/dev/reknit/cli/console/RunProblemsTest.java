@@ -88,9 +88,20 @@ class RunProblemsTest {
     }
 
     @Test
-    void messagesThatDifferInEachRun_takeAFewLines() {
+    void messagesThatDifferInAnAmountOrInEachRun_areOneProblem() {
+        List<Summary> runs = new ArrayList<>();
+        IntStream.range(0, 50).forEach(i -> runs.add(failed("k" + i, "charge", "declined " + i % 7 + ".50")));
+        List.of("ann", "bob", "eve").forEach(name -> runs.add(failed("m" + name, "mail", name + " is unknown")));
+
+        assertThat(RunProblems.of(new Given(runs), "default"))
+                .map(each -> each.title().split(" ")[0])
+                .containsExactly("50", "3");
+    }
+
+    @Test
+    void manyCauses_takeAFewLines() {
         List<Summary> runs = IntStream.range(0, 50)
-                .mapToObj(i -> failed("k" + i, "charge", "request " + i))
+                .mapToObj(i -> failed("k" + i, "step" + i, "request " + i))
                 .toList();
 
         assertThat(RunProblems.of(new Given(runs), "default")).hasSize(6).last().satisfies(rest -> {

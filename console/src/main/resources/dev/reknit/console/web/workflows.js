@@ -40,7 +40,7 @@ function Runs({status, parameters}) {
   if (name) {
     const onRun = verb => action(verb, key?.startsWith('-') ? '--' : null, name, key);
     return card(`${name} ${key}`, div({class: 'tools'}, a({href: href('workflows', {store})}, 'All runs'), refresh),
-      paused, loaded(result, data => timeline(data, onRun)));
+      paused, loaded(result, data => timeline(data, onRun, store)));
   }
   const {workflow, state, hours, search} = parameters;
   const selection = {store, workflow, state, hours, search};
@@ -110,7 +110,7 @@ function listing({runs, hasMore}, selection, isLaterPage, action) {
 }
 
 /** A record has one time, so its bar spans the interval since the previous record, including any wait. */
-function timeline({run, records, omitted, actions, unread, unreadCount, published}, action) {
+function timeline({run, records, omitted, actions, unread, unreadCount, published, awaited}, action, store) {
   const rows = records.map((each, index) =>
     ({...each, ...each.entry, from: (records[index - 1] ?? each).entry.time}));
   const share = millis => `${100 * Math.max(0, millis) / Math.max(1, rows.at(-1).time - rows[0].time)}%`;
@@ -121,6 +121,8 @@ function timeline({run, records, omitted, actions, unread, unreadCount, publishe
     .slice(-MAX_TRACES);
   return [
     note(stateBadge(run), ` ${run.detail} · version ${run.version}`),
+    awaited.map(({name, key, ...child}) => note('Awaited child: ',
+      a({href: href('workflows', {store, name, key})}, `${name} ${key}`), ' ', stateBadge(child), ` ${child.detail}`)),
     published && note(`Published: ${published}`),
     omitted > 0 && note(`${number(omitted)} earlier records are not shown. `, action('show')),
     table(rows, {
