@@ -69,8 +69,8 @@ public final class Declared {
 
     /** Returns the annotations of a method as a member of its declaring type, or of an interface that inherits it. */
     public static Declared of(Method method, Class<?> owner) {
-        Method code = DeclaredAnnotations.of(method, Guards.class) != null ? method : code(method);
-        Guards guards = code == null ? null : DeclaredAnnotations.of(code, Guards.class);
+        Method code = method.isAnnotationPresent(Guards.class) ? method : code(method);
+        Guards guards = code == null ? null : code.getAnnotation(Guards.class);
         return new Declared(method, owner, code, guards);
     }
 
@@ -144,13 +144,12 @@ public final class Declared {
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         if (addsNoPolicy(type)) {
             // An annotation that adds no policy is inherited from the class even by private and static methods.
-            A copied = code == null ? null : DeclaredAnnotations.of(code, type);
-            A found = copied != null ? copied : sought(type);
+            A found = code != null && code.isAnnotationPresent(type) ? code.getAnnotation(type) : sought(type);
             return found != null ? found : MetaAnnotations.by(owner, type);
         }
-        A own = DeclaredAnnotations.of(method, type);
+        A own = method.getAnnotation(type);
         if (own == null && code != null) {
-            own = DeclaredAnnotations.of(code, type);
+            own = code.getAnnotation(type);
         }
         boolean known = guards != null && type.getPackageName().equals(OURS) && !isAboutState(type);
         return own != null || known ? own : code == null ? sought(type) : ofClass(type);
@@ -206,7 +205,7 @@ public final class Declared {
     /** Returns the class's annotation, as releases without {@link Guards} applied it. */
     private <A extends Annotation> @Nullable A ofClass(Class<A> type) {
         return isMeantByClass() && !ownName(type).equals("Redundant")
-                ? DeclaredAnnotations.presentOn(method.getDeclaringClass(), type)
+                ? method.getDeclaringClass().getAnnotation(type)
                 : null;
     }
 

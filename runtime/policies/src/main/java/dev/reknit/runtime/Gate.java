@@ -112,18 +112,17 @@ public final class Gate {
      * @param descriptor its descriptor
      * @param slots how many admissions the woven code calls on the fast path; 0 if the weaver found that no policy
      *     needs to see a first attempt that succeeds
-     * @param stamp a constant of the class that changes with its annotations, by which its class file is recognized
      */
-    public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots, long stamp) {
-        return of(new GuardTarget.Named(lookup, name, descriptor, stamp), slots);
-    }
-
-    /** Creates the gate of a method whose class has no stamp. */
     public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots) {
-        return of(lookup, name, descriptor, slots, DeclaredAnnotations.UNSTAMPED);
+        return of(new GuardTarget.Named(lookup, name, descriptor), slots);
     }
 
-    /** Creates the gate of any target; see {@link #of(MethodHandles.Lookup, String, String, int, long)}. */
+    /** Creates the gate of a method whose class an earlier weaver has stamped. The stamp is ignored. */
+    public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor, int slots, long stamp) {
+        return of(lookup, name, descriptor, slots);
+    }
+
+    /** Creates the gate of any target; see {@link #of(MethodHandles.Lookup, String, String, int)}. */
     static Gate of(GuardTarget target, int slots) {
         return FastPaths.register(new Gate(target, slots, slots == 0));
     }
@@ -134,8 +133,7 @@ public final class Gate {
      * @param quiet whether the weaver found that no policy needs to see a first attempt that succeeds
      */
     static Gate withoutSlots(MethodHandles.Lookup lookup, String name, String descriptor, boolean quiet) {
-        GuardTarget target = new GuardTarget.Named(lookup, name, descriptor, DeclaredAnnotations.UNSTAMPED);
-        return FastPaths.register(new Gate(target, 0, quiet));
+        return FastPaths.register(new Gate(new GuardTarget.Named(lookup, name, descriptor), 0, quiet));
     }
 
     /** Begins a call of a method without slots. */

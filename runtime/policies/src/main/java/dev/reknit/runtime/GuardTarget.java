@@ -19,11 +19,10 @@ interface GuardTarget {
         }
     }
 
-    /** A method of the class behind a lookup; the stamp is that of {@link DeclaredAnnotations}. */
-    record Named(MethodHandles.Lookup lookup, String name, String descriptor, long stamp) implements GuardTarget {
+    /** A method of the class behind a lookup. */
+    record Named(MethodHandles.Lookup lookup, String name, String descriptor) implements GuardTarget {
         @Override
         public Guarded find() {
-            DeclaredAnnotations.prepare(lookup.lookupClass(), stamp);
             return GuardedMethod.find(lookup, name, descriptor);
         }
 

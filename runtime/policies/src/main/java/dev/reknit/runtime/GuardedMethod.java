@@ -19,6 +19,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class GuardedMethod implements Guarded {
         this.lookup = lookup;
         this.method = method;
         this.site = new Site(lookup.lookupClass(), describe(method));
-        this.keyParameter = DeclaredAnnotations.keyParameter(method);
+        this.keyParameter = findKey(method);
         this.declared = Declared.of(method, lookup.lookupClass());
         this.deferred = deferred;
         this.returnsLater = deferred != null || isStandardFuture(method.getReturnType());
@@ -196,6 +197,17 @@ public final class GuardedMethod implements Guarded {
     /** Returns whether callers receive a future or publisher, even if the attempts are guarded as blocking. */
     public boolean returnsLater() {
         return returnsLater;
+    }
+
+    /** Returns the index of the first parameter that is marked as the {@link Key}; -1 if there is none. */
+    static int findKey(Method method) {
+        Parameter[] parameters = method.getParameters();
+        for (int i = 0; i < parameters.length; i++) {
+            if (parameters[i].isAnnotationPresent(Key.class)) {
+                return i;
+            }
+        }
+        return -1;
     }
 
     /** Returns whether a type is one of the JDK's three types of future, without loading the largest for any other. */

@@ -31,10 +31,10 @@ final class MetaAnnotations {
 
     /** Returns an annotation that is on an element, directly or through a carrier; null if there is none. */
     static <A extends Annotation> @Nullable A by(AnnotatedElement element, Class<A> type) {
-        A own = DeclaredAnnotations.of(element, type);
+        A own = element.getDeclaredAnnotation(type);
         return own != null || bearer(element, type) == null
                 ? own
-                : by(DeclaredAnnotations.of(element), type, new HashSet<>());
+                : by(element.getDeclaredAnnotations(), type, new HashSet<>());
     }
 
     private static <A extends Annotation> @Nullable A by(Annotation[] borne, Class<A> type, Set<Class<?>> seen) {
@@ -65,10 +65,10 @@ final class MetaAnnotations {
 
     private static @Nullable AnnotatedElement bearer(
             AnnotatedElement element, Class<? extends Annotation> type, Set<Class<?>> seen) {
-        if (DeclaredAnnotations.of(element, type) != null) {
+        if (element.getDeclaredAnnotation(type) != null) {
             return element;
         }
-        for (Annotation each : DeclaredAnnotations.of(element)) {
+        for (Annotation each : element.getDeclaredAnnotations()) {
             Class<?> carrier = each.annotationType();
             AnnotatedElement found = mayCarry(carrier) && seen.add(carrier) ? bearer(carrier, type, seen) : null;
             if (found != null) {
@@ -86,7 +86,7 @@ final class MetaAnnotations {
     }
 
     private static void collect(AnnotatedElement element, Set<String> names, Set<Class<?>> seen) {
-        for (Annotation each : DeclaredAnnotations.of(element)) {
+        for (Annotation each : element.getDeclaredAnnotations()) {
             Class<?> type = each.annotationType();
             if (type.getPackageName().equals(Declared.OURS)) {
                 names.add(type.getSimpleName());

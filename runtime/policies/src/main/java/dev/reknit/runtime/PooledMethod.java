@@ -213,7 +213,7 @@ public final class PooledMethod implements Guarded {
 
     @Override
     public int keyParameter() {
-        return DeclaredAnnotations.keyParameter(method);
+        return GuardedMethod.findKey(method);
     }
 
     @Override

@@ -3,18 +3,13 @@ package dev.reknit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.BreakerScope;
-import dev.reknit.Bulkhead;
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Classify;
-import dev.reknit.Configured;
 import dev.reknit.Fallback;
 import dev.reknit.Idempotent;
 import dev.reknit.Journaled;
-import dev.reknit.Key;
-import dev.reknit.RateLimit;
 import dev.reknit.Retry;
-import dev.reknit.Timeout;
 import dev.reknit.runtime.classify.HttpFailures;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,9 +47,6 @@ class ColdStartTest {
 
     /** In addition, for a plan with a retry and a breaker. */
     private static final String PLAN = """
-            ClassFileAnnotations DeclaredAnnotations internal.AnnotationClass internal.AnnotationClass$Writer
-            internal.AnnotationInstance internal.AnnotationInstance$CircuitBreaker internal.AnnotationInstance$Guards
-            internal.AnnotationInstance$Retry
             DeferredResult DeferredResults FailureMatcher GeneratedClasses GuardedMethod Guards Layer MetaAnnotations
             MethodStatus MethodStatus$NanoTime Observers Parts PlanBuilder PlanContext Policy States$Key Supertypes
             Violation WayCache WayCache$1 budget.BudgetNumbers circuitbreaker.BitWindow circuitbreaker.Breaker
@@ -86,7 +78,7 @@ class ColdStartTest {
     /** In addition, for a file with a setting of the method. */
     private static final String SETTINGS = SOURCES + """
             IdlePolicies config.Amount config.Durations config.Key config.Overrides$Attributes config.PropertiesFile
-            config.Setting config.SyntheticAnnotation config.Texts config.Texts$Text config.Values
+            config.Setting config.SyntheticAnnotation config.Texts config.Texts$Text config.Values ~InUnit
             internal.PolicyOptions internal.PolicyOptions$Kind internal.PolicyOptions$Option
             """;
 
@@ -109,8 +101,6 @@ class ColdStartTest {
 
     /** The resource with the top-level classes that opening a store and one commit may load. */
     private static final String STORE_CLASSES = "/store-classes.txt";
-
-    private static final String PROXIES = ".*\\$Proxy\\d";
 
     private static final int MAX_STORE_LAMBDAS = 220;
 
@@ -174,30 +164,6 @@ class ColdStartTest {
         }
     }
 
-    @Retry(jitter = 0)
-    @Configured("")
-    static final class EveryPolicy {
-        private int attempts;
-
-        @Fallback(fallbackMethod = "spare")
-        @CircuitBreaker
-        @RateLimit(scope = BreakerScope.KEY)
-        @Timeout(60_000)
-        @Bulkhead
-        @Classify(causes = true)
-        @Idempotent
-        String call(@Key String key) throws IOException {
-            if (attempts++ == 0) {
-                throw new IOException("unavailable");
-            }
-            return key;
-        }
-
-        private String spare(String key) {
-            throw new AssertionError("not retried: " + key);
-        }
-    }
-
     @Checkpointed
     static final class Counters {
         private final Map<String, Long> totals = new HashMap<>();
@@ -218,7 +184,6 @@ class ColdStartTest {
                 FirstCall.failures = 1;
                 new FirstCall().call();
             }
-            case "policies" -> new EveryPolicy().call("key");
             case "declared", "undeclared" -> new Requests().failOnce(arguments[0].equals("declared"));
             default -> new Counters().add("visits");
         }
@@ -257,17 +222,6 @@ class ColdStartTest {
     }
 
     @Test
-    void firstRetryWithManyAnnotations_definesNoProxy() throws Exception {
-        Files.writeString(
-                directory.resolve("reknit.properties"), "Retry/delay = 0ms\nreknit/defaults/Bulkhead/maxWait = 1s\n");
-
-        List<String> loaded = loadedBy("policies");
-
-        assertThat(ownClasses(loaded)).contains("retry.RetryLayer", "bulkhead.BulkheadPolicy");
-        assertThat(matching(loaded, PROXIES)).isEmpty();
-    }
-
-    @Test
     void declaredCalls_doNotLoadTheSearch() throws Exception {
         assertThat(matching(loadedBy("declared"), "dev.reknit.runtime.search")).isEmpty();
         assertThat(matching(loadedBy("undeclared"), "dev.reknit.runtime.search"))
@@ -282,7 +236,6 @@ class ColdStartTest {
         own.removeAll(List.of(allowed.split("\\s+")));
         assertThat(own).as("classes that are not listed").isEmpty();
         assertThat(matching(loaded, "javax.management|com.github.benmanes")).isEmpty();
-        assertThat(matching(loaded, PROXIES)).isEmpty();
         assertThat(matching(loaded, "java.lang.runtime.ObjectMethods"))
                 .as("a record's generated equals, hashCode or toString")
                 .isEmpty();
@@ -352,7 +305,6 @@ class ColdStartTest {
     private static Set<String> ownClasses(List<String> loaded) {
         return matching(loaded, "dev.reknit").stream()
                 .filter(each -> !each.startsWith(ColdStartTest.class.getName()))
-                .map(each -> each.replaceFirst("(AnnotationInstance\\$\\w+)/.*", "$1")) // a hidden class
                 .map(each -> each.replace("dev.reknit.runtime.", "").replace("dev.reknit.", "~"))
                 .collect(Collectors.toSet());
     }

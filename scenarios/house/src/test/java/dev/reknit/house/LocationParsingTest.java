@@ -29,8 +29,6 @@ class LocationParsingTest {
             AttachCommand Path.of Startup.class
             ClassScan new File each
             ClassScan new File location.toURI
-            DeclaredAnnotations new File location.toURI
-            DeclaredAnnotations new FileInputStream new
             MissingWeaving Path.of URI.create
             Place new File directory
             Place new File new

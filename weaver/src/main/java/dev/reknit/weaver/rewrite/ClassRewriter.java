@@ -82,15 +82,14 @@ public final class ClassRewriter extends ClassVisitor {
         this.type = plan.type();
         this.serialVersion = SerialVersion.toKeep(plan, index);
         this.plainReads = PlainReads.of(plan);
-        long stamp = plan.methods().isEmpty() ? 0 : Stamp.of(plan);
         for (MethodPlan each : plan.methods()) {
-            constants(each, stamp);
+            constants(each);
         }
         for (ClassPlan.FieldPlan each : plan.fields()) {
             String name = Names.redundantField(redundantFields.size());
             redundantFields.put(
                     each.field(),
-                    new Constant(name, Names.REDUNDANT_FIELD, each.field().name(), null));
+                    new Constant(name, Names.REDUNDANT_FIELD, each.field().name(), null, null));
         }
     }
 
@@ -169,17 +168,16 @@ public final class ClassRewriter extends ClassVisitor {
     public void makeDurable(String classes) {
         if (plan.durable() != null) {
             Limits.checkText(classes);
-            durable = new Constant(Names.DURABLE, Names.DURABLE_GATE, classes, null);
+            durable = new Constant(Names.DURABLE, Names.DURABLE_GATE, classes, null, null);
         }
     }
 
-    private void constants(MethodPlan method, long stamp) {
+    private void constants(MethodPlan method) {
         MethodModel model = method.method();
         Limits.checkName(Names.locked(model.name()));
         if (method.hasAttempts()) {
             String name = Names.gate(gates.size());
-            List<Number> numbers = List.of(method.slots(), stamp);
-            gates.put(key(model), new Constant(name, Names.GATE, model.name(), model.descriptor(), numbers));
+            gates.put(key(model), new Constant(name, Names.GATE, model.name(), model.descriptor(), method.slots()));
         }
         if (method.hasState()) {
             int number = stateGates.size();
@@ -189,7 +187,7 @@ public final class ClassRewriter extends ClassVisitor {
             String gate = method.isAtomic()
                     ? Names.ATOMIC_GATE
                     : method.isJournaled() ? Names.JOURNAL_GATE : Names.CHECKPOINT_GATE;
-            stateGates.put(key(model), new Constant(name, gate, model.name(), model.descriptor()));
+            stateGates.put(key(model), new Constant(name, gate, model.name(), model.descriptor(), null));
         }
     }
 

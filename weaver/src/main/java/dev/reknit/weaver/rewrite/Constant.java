@@ -1,6 +1,5 @@
 package dev.reknit.weaver.rewrite;
 
-import java.util.List;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
@@ -12,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param type the internal name of the object's class
  * @param member the name of the guarded member
  * @param descriptor the descriptor of the guarded method; null for a field
- * @param numbers further arguments, each an {@link Integer} or a {@link Long}
+ * @param number a further argument; null for none
  */
 record Constant(
-        String field, String type, String member, @Nullable String descriptor, List<Number> numbers) {
-    /** The stack slots needed to create it: a lookup, two strings, an {@code int} and a {@code long}. */
-    static final int STACK = 6;
-
-    Constant(String field, String type, String member, @Nullable String descriptor) {
-        this(field, type, member, descriptor, List.of());
-    }
+        String field,
+        String type,
+        String member,
+        @Nullable String descriptor,
+        @Nullable Integer number) {
+    /** The stack slots needed to create it: a lookup, two strings and a number. */
+    static final int STACK = 4;
 
     String fieldDescriptor() {
         return "L" + type + ";";
@@ -42,14 +41,9 @@ record Constant(
             code.visitLdcInsn(descriptor);
             parameters.append("Ljava/lang/String;");
         }
-        for (Number each : numbers) {
-            if (each instanceof Integer small) {
-                Emitter.pushInt(code, small);
-                parameters.append('I');
-            } else {
-                code.visitLdcInsn(each);
-                parameters.append('J');
-            }
+        if (number != null) {
+            Emitter.pushInt(code, number);
+            parameters.append('I');
         }
         code.visitMethodInsn(
                 Opcodes.INVOKESTATIC,

@@ -48,7 +48,7 @@ final class FrontPrologue extends MethodVisitor {
 
     /** Returns the constant that holds a class's gate. */
     static Constant gate(ClassModel type) {
-        return new Constant(Marks.PREFIX + "front", GATE, type.binaryName(), null);
+        return new Constant(Marks.PREFIX + "front", GATE, type.binaryName(), null, null);
     }
 
     @Override

@@ -38,7 +38,7 @@ final class ReadPrologue extends MethodVisitor {
 
     /** Returns the constant that holds a class's gate. */
     static Constant gate(ClassModel type) {
-        return new Constant(Marks.PREFIX + "reads", GATE, type.binaryName(), null);
+        return new Constant(Marks.PREFIX + "reads", GATE, type.binaryName(), null, null);
     }
 
     @Override

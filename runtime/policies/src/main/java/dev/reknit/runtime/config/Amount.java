@@ -1,7 +1,6 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.InUnit;
-import dev.reknit.runtime.internal.AnnotationInstance;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -90,39 +89,10 @@ record Amount(long value, ChronoUnit unit) {
         return names;
     }
 
-    /**
-     * Returns the name of the attribute that gives an attribute's unit; null if it is no duration. What {@link InUnit}
-     * says in Reknit's own annotations is repeated here, since reading it generates proxy classes. A test compares both.
-     */
+    /** Returns the name of the attribute that gives an attribute's unit; null if it is no duration. */
     static @Nullable String unitOf(Method attribute) {
-        Class<?> type = attribute.getDeclaringClass();
-        if (!AnnotationInstance.isBuiltIn(type)) {
-            InUnit unit = attribute.getAnnotation(InUnit.class);
-            return unit == null ? null : unit.value();
-        }
-        return switch (type.getSimpleName() + "." + attribute.getName()) {
-            case "Atomic.lockTimeout" -> "lockTimeoutUnit";
-            case "BackedUp.maxWait", "Bulkhead.maxWait", "Locked.maxWait", "RateLimit.maxWait" -> "maxWaitUnit";
-            case "Bulkhead.gracePeriod" -> "gracePeriodUnit";
-            case "Checkpointed.interval", "Probe.interval" -> "intervalUnit";
-            case "CircuitBreaker.delay", "CircuitBreaker.maxDelay", "Hedge.delay" -> "delayUnit";
-            case "CircuitBreaker.slowCall" -> "slowCallUnit";
-            case "CircuitBreaker.trialTimeout" -> "trialTimeoutUnit";
-            case "CircuitBreaker.windowDuration" -> "windowDurationUnit";
-            case "Classify.maxRetryAfter" -> "maxRetryAfterUnit";
-            case "Fallback.maxAge" -> "maxAgeUnit";
-            case "LeaderOnly.minHold", "Locked.minHold" -> "minHoldUnit";
-            case "Probe.timeout", "Redundant.timeout" -> "timeoutUnit";
-            case "RateLimit.minSpacing" -> "minSpacingUnit";
-            case "RateLimit.window" -> "windowUnit";
-            case "Redundant.delay", "Retry.delay", "Retry.maxDelay" -> "delayUnit";
-            case "Redundant.ejectionTime", "Redundant.maxEjectionTime" -> "ejectionTimeUnit";
-            case "Redundant.outlierInterval", "Redundant.slowStart" -> "ejectionTimeUnit";
-            case "Retry.jitter" -> "jitterDelayUnit";
-            case "Retry.maxDuration" -> "durationUnit";
-            case "Timeout.value" -> "unit";
-            default -> null;
-        };
+        InUnit unit = attribute.getAnnotation(InUnit.class);
+        return unit == null ? null : unit.value();
     }
 
     private boolean isWholeIn(ChronoUnit other) {

@@ -1,16 +1,21 @@
 package dev.reknit.runtime.config;
 
-import dev.reknit.runtime.internal.AnnotationInstance;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class SyntheticAnnotation implements InvocationHandler {
-    private final AnnotationInstance values;
+    private final Class<? extends Annotation> type;
+    private final Map<String, Object> values;
+    private final Set<String> given;
 
-    private SyntheticAnnotation(AnnotationInstance values) {
+    private SyntheticAnnotation(Class<? extends Annotation> type, Map<String, Object> values, Set<String> given) {
+        this.type = type;
+        this.given = given;
         this.values = values;
     }
 
@@ -35,7 +44,7 @@ public final class SyntheticAnnotation implements InvocationHandler {
      */
     public static <A extends Annotation> A of(Class<A> type, Map<String, ?> values) {
         Map<String, Object> all = new LinkedHashMap<>();
-        for (Method attribute : AnnotationInstance.attributes(type)) {
+        for (Method attribute : attributes(type)) {
             String name = attribute.getName();
             Object value = values.containsKey(name) ? values.get(name) : attribute.getDefaultValue();
             if (value == null) {
@@ -52,7 +61,7 @@ public final class SyntheticAnnotation implements InvocationHandler {
     public static <A extends Annotation> A of(A written, Map<String, ?> changes) {
         Class<A> type = (Class<A>) written.annotationType();
         Map<String, Object> all = new LinkedHashMap<>();
-        for (Method each : AnnotationInstance.attributes(type)) {
+        for (Method each : attributes(type)) {
             Object change = changes.get(each.getName());
             all.put(each.getName(), change != null ? change : read(each, written));
         }
@@ -74,15 +83,12 @@ public final class SyntheticAnnotation implements InvocationHandler {
                 throw new IllegalArgumentException("@" + type.getSimpleName() + "." + name + " = " + value + " is a "
                         + value.getClass().getTypeName() + "; allowed: a " + declared.getTypeName());
             }
-            all.put(name, AnnotationInstance.copy(value));
+            all.put(name, copy(value));
         }
-        AnnotationInstance values = new AnnotationInstance(type, all, Set.copyOf(given.keySet()));
-        Annotation direct = values.withoutProxy();
-        return type.cast(
-                direct != null
-                        ? direct
-                        : Proxy.newProxyInstance(
-                                type.getClassLoader(), new Class<?>[] {type}, new SyntheticAnnotation(values)));
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                new SyntheticAnnotation(type, all, Set.copyOf(given.keySet()))));
     }
 
     /**
@@ -92,13 +98,11 @@ public final class SyntheticAnnotation implements InvocationHandler {
      */
     public static Set<String> explicit(Annotation annotation) {
         Set<String> names = new HashSet<>();
-        if (annotation instanceof AnnotationInstance direct) {
-            names.addAll(direct.given());
-        } else if (annotation instanceof Proxy
+        if (annotation instanceof Proxy
                 && Proxy.getInvocationHandler(annotation) instanceof SyntheticAnnotation synthetic) {
-            names.addAll(synthetic.values.given());
+            names.addAll(synthetic.given);
         }
-        for (Method each : AnnotationInstance.attributes(annotation.annotationType())) {
+        for (Method each : attributes(annotation.annotationType())) {
             if (!Objects.deepEquals(read(each, annotation), each.getDefaultValue())) {
                 names.add(each.getName());
             }
@@ -106,21 +110,98 @@ public final class SyntheticAnnotation implements InvocationHandler {
         return names;
     }
 
+    private static List<Method> attributes(Class<?> type) {
+        List<Method> attributes = new ArrayList<>();
+        for (Method each : type.getDeclaredMethods()) {
+            if (each.getParameterCount() == 0 && each.trySetAccessible()) {
+                attributes.add(each);
+            }
+        }
+        return attributes;
+    }
+
     @Override
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments) {
         if (arguments != null && arguments.length == 1) {
-            return proxy == arguments[0] || values.equals(arguments[0]);
+            Object other = arguments[0];
+            return proxy == other || (type.isInstance(other) && equalTo((Annotation) other));
+        }
+        Object value = values.get(method.getName());
+        if (value != null) {
+            return copy(value);
         }
         return switch (method.getName()) {
-            case "annotationType" -> values.annotationType();
-            case "hashCode" -> values.hashCode();
-            case "toString" -> values.toString();
-            default -> values.attribute(method.getName());
+            case "annotationType" -> type;
+            case "hashCode" -> hash();
+            default -> text();
         };
+    }
+
+    private boolean equalTo(Annotation other) {
+        for (Method each : attributes(type)) {
+            Object its = read(each, other);
+            if (!Arrays.deepEquals(new Object[] {values.get(each.getName())}, new Object[] {its})) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private int hash() {
+        int sum = 0;
+        for (Map.Entry<String, Object> each : values.entrySet()) {
+            Object value = each.getValue();
+            // Wrapped in an array of one element, so that an array value is hashed like Arrays.hashCode.
+            int ofValue = Arrays.deepHashCode(new Object[] {value}) - 31;
+            sum += (127 * each.getKey().hashCode()) ^ ofValue;
+        }
+        return sum;
+    }
+
+    private String text() {
+        return values.entrySet().stream()
+                .map(each -> each.getKey() + "=" + shown(each.getValue()))
+                .collect(Collectors.joining(", ", "@" + type.getCanonicalName() + "(", ")"));
+    }
+
+    private static String shown(Object value) {
+        if (value instanceof String text) {
+            return '"' + text + '"';
+        }
+        if (value instanceof Class<?> named) {
+            return named.getTypeName() + ".class";
+        }
+        if (value instanceof Enum<?> constant) {
+            return constant.name();
+        }
+        if (!value.getClass().isArray()) {
+            return value.toString();
+        }
+        StringBuilder elements = new StringBuilder("{");
+        for (int i = 0; i < Array.getLength(value); i++) {
+            elements.append(i == 0 ? "" : ", ").append(shown(Array.get(value, i)));
+        }
+        return elements.append('}').toString();
+    }
+
+    private static Object copy(Object value) {
+        if (!value.getClass().isArray()) {
+            return value;
+        }
+        int length = Array.getLength(value);
+        Object copy = Array.newInstance(value.getClass().getComponentType(), length);
+        System.arraycopy(value, 0, copy, 0, length);
+        return copy;
     }
 
     /** Returns the value of an attribute. */
     public static Object read(Method attribute, Annotation of) {
-        return AnnotationInstance.read(attribute, of);
+        try {
+            return attribute.invoke(of);
+        } catch (IllegalAccessException | InvocationTargetException unreadable) {
+            throw new IllegalArgumentException(
+                    "@" + of.annotationType().getSimpleName() + "." + attribute.getName() + " cannot be read",
+                    unreadable);
+        }
     }
 }

@@ -2,9 +2,6 @@ package dev.reknit.runtime.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.Atomic;
-import dev.reknit.BackedUp;
-import dev.reknit.Checkpointed;
 import dev.reknit.InUnit;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
@@ -50,19 +47,6 @@ class DurationAttributesTest {
             }
         }
         assertThat(named).isEqualTo(units);
-    }
-
-    static Stream<Class<? extends Annotation>> withDurations() {
-        return Stream.concat(annotations(), Stream.of(Atomic.class, BackedUp.class, Checkpointed.class));
-    }
-
-    @ParameterizedTest
-    @MethodSource("withDurations")
-    void unitOfAnAttribute_isTheOneThatItsAnnotationNames(Class<? extends Annotation> annotation) {
-        for (Method each : annotation.getDeclaredMethods()) {
-            InUnit unit = each.getAnnotation(InUnit.class);
-            assertThat(Amount.unitOf(each)).as(each.toString()).isEqualTo(unit == null ? null : unit.value());
-        }
     }
 
     @ParameterizedTest
