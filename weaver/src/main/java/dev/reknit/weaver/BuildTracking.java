@@ -118,7 +118,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
             }
         }
         RuntimePart part = declared.toRequire(RuntimePart.neededBy(woven));
-        return woven.isEmpty() || declared.reads(part) ? null : part;
+        return !RuntimePart.isAnyNeededBy(woven) || declared.reads(part) ? null : part;
     }
 
     /** Returns the name of a class that needs weaving and that the engine skips; null if there is none. */

@@ -65,6 +65,12 @@ public enum RuntimePart {
         return classPath.find(witness).isPresent();
     }
 
+    /** Returns whether woven classes need any part. A record that only copies a set or map needs none. */
+    public static boolean isAnyNeededBy(Collection<byte[]> classFiles) {
+        return classFiles.stream()
+                .anyMatch(each -> new String(each, StandardCharsets.ISO_8859_1).contains(POLICIES.packages.get(0)));
+    }
+
     /** Returns the part that woven classes need, judging by the names in their class files. */
     public static RuntimePart neededBy(Collection<byte[]> classFiles) {
         RuntimePart needed = POLICIES;

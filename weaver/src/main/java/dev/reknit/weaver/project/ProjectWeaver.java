@@ -174,7 +174,7 @@ public final class ProjectWeaver {
      */
     private @Nullable ModuleDeclaration declareRuntime(RuntimePart needed) throws IOException {
         byte[] classFile = classes.get(ModuleDeclaration.FILE);
-        ModuleDeclaration declared = classFile == null || guarded.isEmpty()
+        ModuleDeclaration declared = classFile == null || !RuntimePart.isAnyNeededBy(guarded.values())
                 ? null
                 : ModuleDeclaration.of(classFile).orElse(null);
         if (declared == null || declared.isSealed() || declared.reads(declared.toRequire(needed)) || isSigned()) {

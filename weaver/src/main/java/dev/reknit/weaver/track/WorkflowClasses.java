@@ -69,7 +69,7 @@ final class WorkflowClasses {
         return (copies
                         || callsStep(pool)
                         || raw.hasTextBeginning(List.of(WorkflowMethods.WORKFLOW, WorkflowMethods.STEP)))
-                && !raw.hasTextBeginning(Marks.WORKFLOW_HOOKS)
+                && !raw.hasTextBeginning(List.of(Marks.WORKFLOW_HOOKS, Marks.COPY_OF))
                 && scope.covers(name)
                 && (isOfApplication(name) || (copies && index.find(ENGINE).isPresent()));
     }

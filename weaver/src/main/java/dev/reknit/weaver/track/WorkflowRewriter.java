@@ -15,7 +15,6 @@ import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.Handle;
-import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
@@ -109,7 +108,7 @@ public final class WorkflowRewriter extends ClassVisitor {
 
     @Override
     public void visitEnd() {
-        copies.forEach(this::addCopyMethod);
+        copies.forEach((descriptor, owner) -> OrderedCopy.write(cv, type.name(), owner, descriptor));
         String patches = ConstantPatches.of(type, index);
         if (!patches.isEmpty()) {
             int access = (type.isInterface() ? Opcodes.ACC_PUBLIC : Opcodes.ACC_PRIVATE)
@@ -121,28 +120,6 @@ public final class WorkflowRewriter extends ClassVisitor {
             changed = true;
         }
         super.visitEnd();
-    }
-
-    /** Adds a method that calls the runtime, or else the JDK, because clients without Reknit may use the record too. */
-    private void addCopyMethod(String descriptor, String owner) {
-        int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
-        String missing = Type.getInternalName(NoClassDefFoundError.class);
-        MethodVisitor code = super.visitMethod(access, Marks.COPY_OF, descriptor, null, null);
-        Label start = new Label();
-        Label handler = new Label();
-        code.visitCode();
-        code.visitTryCatchBlock(start, handler, handler, missing);
-        code.visitLabel(start);
-        code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, Marks.WORKFLOW_HOOKS, "copyOf", descriptor, false);
-        code.visitInsn(Opcodes.ARETURN);
-        code.visitLabel(handler);
-        code.visitFrame(Opcodes.F_SAME1, 0, null, 1, new Object[] {missing});
-        code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, owner, "copyOf", descriptor, true);
-        code.visitInsn(Opcodes.ARETURN);
-        code.visitMaxs(2, 1);
-        code.visitEnd();
     }
 
     private final class Locals extends ClassVisitor {
