@@ -23,6 +23,7 @@ final class Outcome {
     private final Options options;
     private final RuleFiles rules;
     private @Nullable List<String> lines;
+    private volatile String hint = "";
 
     /**
      * Creates a reporter.
@@ -43,6 +44,11 @@ final class Outcome {
         applicationLog.listen();
     }
 
+    /** Sets a text that is appended to the weaver's errors from now on. */
+    void hint(String text) {
+        hint = text;
+    }
+
     /** Reports the problems of a class, and records its matched rules. */
     void seen(ClassLoader loader, Weaving weaving) {
         if (report != null) {
@@ -52,7 +58,7 @@ final class Outcome {
         if (!weaving.alreadyWoven()) {
             for (Problem each : weaving.report().problems()) {
                 if (each.severity() == Problem.Severity.ERROR) {
-                    refused(loader, each.className(), each.line());
+                    refused(loader, each.className(), each.line().concat(hint));
                 } else {
                     doubtful(loader, each, weaving.report());
                 }

@@ -62,8 +62,12 @@ public final class Startup {
             loaded.weave(null);
             System.setProperty(ATTACHED, String.join("\n", outcome.lines()));
         } else if (before) {
-            // Another agent has already loaded classes of the application.
+            // Another agent has already loaded classes of the application, or the AOT cache of Java 24 or newer.
+            if (Runtime.version().feature() >= 24) {
+                outcome.hint(". If the JVM uses an AOT cache (-XX:AOTCache), train that cache with the agent");
+            }
             loaded.weave(ClassLoader.getSystemClassLoader());
+            outcome.hint("");
         }
     }
 }

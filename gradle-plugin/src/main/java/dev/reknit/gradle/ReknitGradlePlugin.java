@@ -29,6 +29,7 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
         WeaveSettings settings = project.getExtensions().create("reknit", WeaveSettings.class);
         defaultTo(project, settings.getTracking(), "reknit.tracking", true);
         defaultTo(project, settings.getState(), "reknit.state", false);
+        defaultTo(project, settings.getCoverage(), "reknit.coverage", false);
         defaultTo(project, settings.getFailOnError(), "reknit.failOnError", true);
         defaultTo(project, settings.getFailOnWarning(), "reknit.failOnWarning", false);
         defaultTo(project, settings.getSkip(), "reknit.skip", false);

@@ -37,6 +37,13 @@ public interface WeaveSettings {
     @Input
     Property<Boolean> getState();
 
+    /**
+     * Whether coverage tools and debuggers see the method bodies that run in checkpointed calls. Line coverage is then
+     * complete, but the branches and instructions of these methods count twice. Default: false.
+     */
+    @Input
+    Property<Boolean> getCoverage();
+
     /** Whether errors fail the build. If false, the members concerned stay unwoven. Default: true. */
     @Input
     Property<Boolean> getFailOnError();

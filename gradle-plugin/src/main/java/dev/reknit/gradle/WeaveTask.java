@@ -134,7 +134,8 @@ public abstract class WeaveTask extends DefaultTask {
                 settings.getTracking().get(),
                 settings.getFailOnError().get(),
                 settings.getFailOnWarning().get(),
-                settings.getState().get());
+                settings.getState().get(),
+                settings.getCoverage().get());
         // Annotation processors write service files beside the classes.
         List<Path> classPath = paths(getCompiledClasses().plus(getClasspath()));
         return new ProjectInputs(

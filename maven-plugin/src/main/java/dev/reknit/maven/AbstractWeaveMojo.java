@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import org.apache.maven.artifact.Artifact;
 import org.apache.maven.artifact.DependencyResolutionRequiredException;
 import org.apache.maven.plugin.AbstractMojo;
+import org.apache.maven.plugin.MojoExecution;
 import org.apache.maven.plugin.MojoExecutionException;
 import org.apache.maven.plugin.MojoFailureException;
 import org.apache.maven.plugin.descriptor.PluginDescriptor;
@@ -78,6 +79,16 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     @Parameter(property = "reknit.state", defaultValue = "false")
     private boolean state;
 
+    /**
+     * Whether coverage tools and debuggers see the method bodies that run in checkpointed calls. Line coverage is then
+     * complete, but the branches and instructions of these methods count twice.
+     */
+    @Parameter(property = "reknit.coverage", defaultValue = "false")
+    private boolean coverage;
+
+    @Parameter(defaultValue = "${mojoExecution}", readonly = true)
+    private @Nullable MojoExecution execution;
+
     /** Skips weaving. Classes that were woven by an earlier build stay woven. */
     @Parameter(property = "reknit.skip", defaultValue = "false")
     private boolean skip;
@@ -110,6 +121,10 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
 
     @Override
     public final void execute() throws MojoExecutionException, MojoFailureException {
+        if (!isForMainClasses() && execution != null && "compile".equals(execution.getLifecyclePhase())) {
+            getLog().warn("Reknit: weave-tests runs in the phase compile, before Maven compiles the tests; move this"
+                    + " goal to an execution of its own, without a phase");
+        }
         if (skip) {
             getLog().info("Reknit: skipped");
             return;
@@ -135,7 +150,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
             throws IOException, DependencyResolutionRequiredException, MojoFailureException {
         long start = System.nanoTime();
         WeaveOptions options =
-                new WeaveOptions(includes, excludes, ruleFiles, tracking, failOnError, failOnWarning, state);
+                new WeaveOptions(includes, excludes, ruleFiles, tracking, failOnError, failOnWarning, state, coverage);
         ProjectInputs inputs = new ProjectInputs(
                 project.getBasedir().toPath(),
                 directories.from(),

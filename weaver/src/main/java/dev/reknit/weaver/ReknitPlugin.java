@@ -81,6 +81,9 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         if (known == null) {
             known = new BuildTracking(files(classFiles), folder);
             tracking = known;
+            if (OlderRuntime.isOn(known.index())) {
+                log.warn(OlderRuntime.warning("on the class path")); // Byte Buddy does not reveal the jar.
+            }
         }
         return known;
     }

@@ -14,6 +14,9 @@ public final class Marks {
     /** The descriptor of the {@code @Redundant} annotation, which on a class gives each instance replicas. */
     public static final String REDUNDANT = "Ldev/reknit/Redundant;";
 
+    /** The descriptor of SpotBugs' annotation, which must accompany a method's code when that is moved or copied. */
+    public static final String SUPPRESSION = "Ledu/umd/cs/findbugs/annotations/SuppressFBWarnings;";
+
     /** The prefix of the names of generated members. */
     public static final String PREFIX = "reknit$";
 

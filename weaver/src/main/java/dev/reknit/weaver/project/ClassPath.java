@@ -1,5 +1,6 @@
 package dev.reknit.weaver.project;
 
+import dev.reknit.runtime.internal.ReleaseName;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.Origin;
 import java.io.Closeable;
@@ -16,8 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -75,6 +78,20 @@ final class ClassPath implements Closeable {
                 }
             }
         });
+    }
+
+    /** Names the release of the runtime on this class path, or else its location. */
+    String runtimeRelease() throws IOException {
+        for (Path each : elements) {
+            if (contains(each, "dev/reknit/runtime/Woven.class")) {
+                Optional<JarFile> jar = jar(each);
+                Manifest manifest = jar.isPresent() ? jar.get().getManifest() : null;
+                Attributes main = manifest == null ? new Attributes() : manifest.getMainAttributes();
+                String version = main.getValue(Attributes.Name.IMPLEMENTATION_VERSION);
+                return version == null ? "in " + each : ReleaseName.of(version, main);
+            }
+        }
+        return "among the project's classes";
     }
 
     private static Path absolute(Path path) {

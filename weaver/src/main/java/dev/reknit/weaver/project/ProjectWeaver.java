@@ -1,13 +1,16 @@
 package dev.reknit.weaver.project;
 
 import dev.reknit.weaver.ModuleDeclaration;
+import dev.reknit.weaver.OlderRuntime;
 import dev.reknit.weaver.RuntimePart;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.Weaving;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.WeaveReport;
+import dev.reknit.weaver.track.CoveredBodies;
 import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.io.IOException;
@@ -67,11 +70,11 @@ public final class ProjectWeaver {
         List<Path> elements = new ArrayList<>(List.of(inputs.resources()));
         elements.addAll(inputs.classPath());
         try (ClassPath classPath = new ClassPath(elements)) {
-            return new ProjectWeaver(classes, inputs, classPath).run();
+            return new ProjectWeaver(classes, inputs, classPath).run(classPath);
         }
     }
 
-    private WovenProject run() throws IOException {
+    private WovenProject run(ClassPath classPath) throws IOException {
         survey();
         classes.forEach((file, content) -> {
             if (filter.matches(file)) {
@@ -83,7 +86,8 @@ public final class ProjectWeaver {
         ModuleDeclaration module = declareRuntime(needed);
         List<RuntimePart> available =
                 Stream.of(RuntimePart.values()).filter(each -> each.isOn(index)).toList();
-        return new WovenProject(rewritten, guarded.keySet(), needed, available, module, report, failures);
+        String older = !guarded.isEmpty() && OlderRuntime.isOn(index) ? classPath.runtimeRelease() : null;
+        return new WovenProject(rewritten, guarded.keySet(), needed, available, older, module, report, failures);
     }
 
     /** Finds the classes that checkpointed objects contain. Excluded classes may still write their fields. */
@@ -130,6 +134,9 @@ public final class ProjectWeaver {
         }
         byte[] woven = weaving.classFile();
         if (woven != null) {
+            if (inputs.options().coverage()) {
+                woven = CoveredBodies.reveal(woven, ClassModelReader.whole(content));
+            }
             rewritten.put(file, woven);
             guarded.put(file, woven);
         } else if (weaving.alreadyWoven()) {

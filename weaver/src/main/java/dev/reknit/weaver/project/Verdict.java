@@ -2,6 +2,7 @@ package dev.reknit.weaver.project;
 
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.ModuleDeclaration;
+import dev.reknit.weaver.OlderRuntime;
 import dev.reknit.weaver.RuntimePart;
 import dev.reknit.weaver.check.Problem;
 import java.util.ArrayList;
@@ -64,6 +65,9 @@ final class Verdict {
             String missing = (available.isEmpty() ? RuntimePart.ALL : needed).artifact();
             obstacles.add("woven classes call " + missing + ", which is not on the class path of this project; "
                     + tool.howToAdd(missing));
+        }
+        if (project.olderRuntime() != null) {
+            log(false, OlderRuntime.warning(project.olderRuntime()));
         }
         ModuleDeclaration module = project.module();
         if (module != null) {

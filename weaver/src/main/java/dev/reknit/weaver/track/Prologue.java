@@ -7,6 +7,7 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Inserts the test that diverts a method to its body with barriers if a scope is open:
@@ -24,6 +25,10 @@ final class Prologue extends MethodVisitor {
     private final ClassModel type;
     private final MethodModel method;
     private final int line;
+    private final Label start = new Label();
+
+    /** The first label of the original code, at which the ranges of the parameters begin. */
+    private @Nullable Label originalStart;
 
     /**
      * Creates the visitor.
@@ -40,11 +45,7 @@ final class Prologue extends MethodVisitor {
     @Override
     public void visitCode() {
         super.visitCode();
-        if (line >= 0) {
-            Label start = new Label();
-            super.visitLabel(start);
-            super.visitLineNumber(line, start);
-        }
+        super.visitLabel(start);
         Label outside = new Label();
         Label body = new Label();
         super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "flag", "()I", false);
@@ -63,6 +64,12 @@ final class Prologue extends MethodVisitor {
     }
 
     private void callScoped() {
+        if (line >= 0) {
+            // Stack traces need a line for this call. The test before it has none, so no breakpoint stops there.
+            Label call = new Label();
+            super.visitLabel(call);
+            super.visitLineNumber(line, call);
+        }
         int local = 0;
         if (!method.isStatic()) {
             super.visitVarInsn(Opcodes.ALOAD, local++);
@@ -78,6 +85,22 @@ final class Prologue extends MethodVisitor {
                 Names.scoped(method.name()),
                 Names.scopedDescriptor(method.descriptor()),
                 type.isInterface());
+    }
+
+    @Override
+    public void visitLabel(Label label) {
+        if (originalStart == null) {
+            originalStart = label;
+        }
+        super.visitLabel(label);
+    }
+
+    @Override
+    public void visitLocalVariable(
+            String name, String descriptor, @Nullable String signature, Label from, Label to, int index) {
+        int arguments = (Type.getArgumentsAndReturnSizes(method.descriptor()) >> 2) - (method.isStatic() ? 1 : 0);
+        boolean isParameter = index < arguments && from.equals(originalStart);
+        super.visitLocalVariable(name, descriptor, signature, isParameter ? start : from, to, index);
     }
 
     @Override

@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.util.jar.Attributes;
+import org.jspecify.annotations.Nullable;
 
 /** The version and the commit in the manifest of one of Reknit's jars. */
 public final class ReleaseName {
+    /** The position of this release among all releases, by which the weaver recognizes an older runtime. */
+    public static final int NUMBER = 7;
+
     /** The length of the commits in the upgrade guide. */
     private static final int COMMIT_LENGTH = 8;
 
@@ -21,6 +25,11 @@ public final class ReleaseName {
         URL file = type.getResource("/" + type.getName().replace('.', '/') + ".class");
         Attributes manifest =
                 file != null && file.openConnection() instanceof JarURLConnection jar ? jar.getMainAttributes() : null;
+        return of(version, manifest);
+    }
+
+    /** Returns the same text for a version and the main attributes of a manifest. */
+    public static String of(String version, @Nullable Attributes manifest) {
         String commit = manifest == null ? null : manifest.getValue("Implementation-Build");
         return commit == null
                 ? version
