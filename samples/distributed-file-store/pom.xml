@@ -62,6 +62,7 @@
                 <version>${project.version}</version>
                 <executions>
                     <execution>
+                        <phase>compile</phase>
                         <goals>
                             <goal>weave</goal>
                         </goals>

@@ -40,6 +40,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
                     <version>%s</version>
                     <executions>
                         <execution>
+                            <phase>compile</phase>
                             <goals>
                                 <goal>weave</goal>
                             </goals>
