@@ -366,13 +366,17 @@ public final class Environment {
         Set<String> names = states.discard(application);
         metrics.hide(subject -> names.contains(subject) || names.contains(subject.replaceFirst("\\.[^.]*$", "")));
         replan();
-        stateListeners.forEach(Runnable::run);
+        statesChanged();
     }
 
     /** Discards the breaker, permits, meters and MBeans of a method whose container has stopped. */
     void discard(Guarded method) {
         states.discard(method.site());
         metrics.hide((method.site().owner().getName() + "." + method.name())::equals);
+        statesChanged();
+    }
+
+    void statesChanged() {
         stateListeners.forEach(Runnable::run);
     }
 
@@ -473,7 +477,7 @@ public final class Environment {
      * @hidden Internal; not part of the API.
      */
     public void shown(Class<?> owner) {
-        stateListeners.forEach(Runnable::run);
+        statesChanged();
         if (this == SYSTEM) {
             Observers.planned(owner);
         }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.repeat.AttemptMark;
+import dev.reknit.runtime.time.SystemTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,14 +29,14 @@ final class FastPaths {
 
     /** Enables the quiet fast path of a gate without settings, unless an environment is bound or calls are counted. */
     static synchronized void open(Gate gate) {
-        if (closed == 0 && !counting) {
+        if (closed == 0 && !counting && !SystemTime.isPaused()) {
             gate.open();
         }
     }
 
     /** Lets a gate cache a way of the system environment, unless an environment is bound or the way is outdated. */
     static synchronized void keep(Gate gate, WayCache of, Way way) {
-        if (closed == 0 && way.isAsWanted()) {
+        if (closed == 0 && way.isAsWanted() && !SystemTime.isPaused()) {
             gate.keep(of, way);
         }
     }
@@ -55,6 +56,11 @@ final class FastPaths {
     /** Clears the cache of one gate. */
     static synchronized void forget(Gate gate) {
         gate.forget();
+    }
+
+    /** Clears the caches of all gates. */
+    static synchronized void forgetAll() {
+        GATES.forEach(Gate::forget);
     }
 
     /** Switches the counting of calls in the system environment on or off. */

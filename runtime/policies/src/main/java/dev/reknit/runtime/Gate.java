@@ -7,6 +7,7 @@ import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.FirstAttempts;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -180,6 +181,7 @@ public final class Gate {
      */
     private boolean isUnconfigured() {
         stack.requireOnce();
+        SystemTime.resume();
         boolean unconfigured = Environment.current() == Environment.system() && staysQuiet();
         if (unconfigured) {
             FastPaths.open(this);
@@ -215,6 +217,7 @@ public final class Gate {
     }
 
     private Way wayOf(@Nullable Object self) {
+        SystemTime.resume();
         Bypass marked = bypassOf(self);
         if (marked != null) {
             return marked.way();

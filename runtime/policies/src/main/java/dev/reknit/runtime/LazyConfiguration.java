@@ -6,7 +6,9 @@ import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Inputs;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.time.SystemTime;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -119,7 +121,8 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
     /** Waits for the first poll on a plain thread, which starts much faster than the scheduler. */
     private synchronized void watch(long nanos) {
         if (!watching && nanos > 0) {
-            firstPollNanos = nanos;
+            // A sleeping thread would retain an application that has been undeployed.
+            firstPollNanos = Unloading.IS_POSSIBLE ? Math.min(nanos, POLL_NANOS) : nanos;
             Daemons.create("reknit-config", this).start();
             watching = true;
         }
@@ -134,6 +137,10 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
                 TimeUnit.NANOSECONDS.sleep(nanos);
             } catch (InterruptedException ignored) {
                 // Reloading must not end because an application interrupts all threads.
+            }
+            if (SystemTime.isPaused()) {
+                SystemTime.scheduleUpkeep(SystemTime.INSTANCE, 0, () -> get().watchNow());
+                return;
             }
             nanos = POLL_NANOS;
         } while (configuration == null && !SourceProbe.workingFileMayExist());

@@ -5,6 +5,7 @@ import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,6 +60,10 @@ final class Observers implements Runnable {
     public void run() {
         try {
             TimeUnit.MILLISECONDS.sleep(DELAY_MILLIS);
+            if (SystemTime.isPaused()) {
+                SystemTime.scheduleUpkeep(SystemTime.INSTANCE, 0, this);
+                return;
+            }
             List<WeakReference<@Nullable ClassLoader>> asked;
             synchronized (KNOWN) {
                 asked = List.copyOf(AWAITED);

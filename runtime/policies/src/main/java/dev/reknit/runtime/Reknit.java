@@ -5,8 +5,11 @@ import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.ExtensionEvent;
 import dev.reknit.runtime.event.Listener;
+import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.metrics.Metrics;
+import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.view.ProgramView;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -78,6 +81,10 @@ public final class Reknit {
      * <p>Existing durable objects reject journaled calls afterwards. Constructing a durable object again reopens its
      * store; a store that the application bound must be bound again by the application. Policies keep working. If a
      * store fails to close, the failure is logged and the other stores are still closed. The method is idempotent.
+     *
+     * <p>If Reknit has a class loader of its own, as in a WAR, the method also unregisters the MBeans, pauses probes,
+     * discovery and the reloading of settings, and lets idle threads end. The class loader can then be garbage
+     * collected. The next call of a guarded method or pool, or the opening of a store, starts all of these again.
      */
     public static void shutdown() {
         shutdown(Environment.current());
@@ -93,7 +100,15 @@ public final class Reknit {
             environment.closeParts();
         } finally {
             // Release the leases last, so that the next leader finds the stores closed.
-            LeaseRegistry.of(environment).close();
+            try {
+                LeaseRegistry.of(environment).close();
+            } finally {
+                if (Unloading.IS_POSSIBLE && environment == Environment.system() && !ExitHook.isExiting()) {
+                    SystemTime.pause();
+                    FastPaths.forgetAll(); // The next call must look up its policies, which ends the pause.
+                    environment.statesChanged();
+                }
+            }
         }
     }
 

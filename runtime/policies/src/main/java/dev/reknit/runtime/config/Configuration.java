@@ -4,6 +4,7 @@ import dev.reknit.runtime.event.ConfigurationEvent;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.time.Scheduler;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -392,7 +393,7 @@ public final class Configuration {
     private void schedulePoll(Scheduler scheduler) {
         long wait = pollNanos();
         if (wait > 0) {
-            scheduler.schedule(wait, () -> pollAndRepeat(scheduler));
+            SystemTime.scheduleUpkeep(scheduler, wait, () -> pollAndRepeat(scheduler));
         }
     }
 

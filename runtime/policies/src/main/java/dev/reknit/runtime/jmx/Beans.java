@@ -6,6 +6,7 @@ import dev.reknit.runtime.MethodStatus;
 import dev.reknit.runtime.States;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the beans of an environment registered with an MBean server. The beans are updated one second after a plan has
- * taken effect, on a thread of the environment's scheduler, so that no guarded call waits for the update.
+ * taken effect, on a thread of the environment's scheduler, so that no guarded call waits for the update. No
+ * bean is registered while the scheduler is {@linkplain SystemTime#pause paused}.
  */
 final class Beans {
     private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,22 +55,36 @@ final class Beans {
 
     /** Registers the existing beans, and subscribes to changes. */
     void begin() {
-        StandardMBean program = new DescribedBean(new ReknitView(environment), ReknitMXBean.class);
-        register(new BeanName("Runtime", Map.of()), environment, program, Environment.class.getClassLoader());
         environment.onPlans(ignored -> later());
         environment.onStates(this::later);
         update();
     }
 
     private void later() {
-        if (!pending.getAndSet(true)) {
-            environment.scheduler().schedule(DELAY_NANOS, this::update);
+        if (SystemTime.isPaused()) {
+            unregisterAll();
         }
+        if (!pending.getAndSet(true)) {
+            SystemTime.scheduleUpkeep(environment.scheduler(), DELAY_NANOS, this::update);
+        }
+    }
+
+    private synchronized void unregisterAll() {
+        known.clear();
+        registered.removeIf(each -> unregister(each.name));
     }
 
     /** Registers new beans, and unregisters those whose subjects are gone. */
     synchronized void update() {
         pending.set(false);
+        if (SystemTime.isPaused()) {
+            later();
+            return;
+        }
+        if (known.add(environment)) {
+            StandardMBean program = new DescribedBean(new ReknitView(environment), ReknitMXBean.class);
+            register(new BeanName("Runtime", Map.of()), environment, program, Environment.class.getClassLoader());
+        }
         Set<Object> current = Collections.newSetFromMap(new IdentityHashMap<>());
         current.add(environment);
         current.addAll(environment.states().methods());

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.time;
 
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.Unloading;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -11,13 +13,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The system clock and scheduler. One daemon thread waits for scheduled tasks and passes them to a {@link WorkerPool},
  * so a blocked task delays no other, and none depends on a pool that the application uses. All threads start on first
- * use.
+ * use, and idle ones end during a {@linkplain #pause pause}.
  *
  * @hidden Internal; not part of the API.
  */
 public final class SystemTime implements Clock, Scheduler {
     /** The only instance. */
     public static final SystemTime INSTANCE = new SystemTime();
+
+    /** How long an idle thread may take to notice a pause. */
+    private static final long PAUSE_CHECK_NANOS = 1_000_000_000;
+
+    private static volatile boolean paused;
 
     private volatile @Nullable IntConsumer exhausted;
 
@@ -56,6 +63,51 @@ public final class SystemTime implements Clock, Scheduler {
             pending = Timer.INSTANCE.schedule(() -> run(task), nanos, TimeUnit.NANOSECONDS);
         }
         return () -> pending.cancel(false);
+    }
+
+    /**
+     * Schedules work that no call waits for, such as a poll. The system scheduler postpones it during a
+     * {@linkplain #pause pause}.
+     */
+    @Internal
+    public static Cancellable scheduleUpkeep(Scheduler scheduler, long nanos, Runnable task) {
+        return scheduler == INSTANCE && Unloading.IS_POSSIBLE
+                ? PausableTimer.start(nanos, task)
+                : scheduler.schedule(nanos, task);
+    }
+
+    /**
+     * Postpones all {@linkplain #scheduleUpkeep upkeep} until {@link #resume}, and lets idle threads end, because they
+     * retain the runtime's class loader. Other tasks still run on time.
+     */
+    @Internal
+    public static void pause() {
+        setPaused(true);
+    }
+
+    /** Ends a pause, because the runtime is in use again. Otherwise costs one volatile read. */
+    @Internal
+    public static void resume() {
+        if (paused) {
+            setPaused(false);
+        }
+    }
+
+    private static synchronized void setPaused(boolean now) {
+        paused = now;
+        PausableTimer.update();
+        Timer.INSTANCE.allowCoreThreadTimeOut(now);
+    }
+
+    /** Returns whether the scheduler is {@linkplain #pause paused}. */
+    @Internal
+    public static boolean isPaused() {
+        return paused;
+    }
+
+    /** Limits the wait of an idle thread, so that it notices a pause. */
+    static long idleWait(long nanos) {
+        return Unloading.IS_POSSIBLE ? Math.min(nanos, PAUSE_CHECK_NANOS) : nanos;
     }
 
     private void run(Runnable task) {
@@ -100,6 +152,7 @@ public final class SystemTime implements Clock, Scheduler {
             ScheduledThreadPoolExecutor timer =
                     new ScheduledThreadPoolExecutor(1, task -> Daemons.create("reknit-timer", task));
             timer.setRemoveOnCancelPolicy(true);
+            timer.setKeepAliveTime(PAUSE_CHECK_NANOS, TimeUnit.NANOSECONDS);
             return timer;
         }
     }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.time;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The watch for the system clock. A call allocates nothing; it costs a reading of the clock, and one atomic write each
  * on entry and exit. A daemon thread scans the frames at the earliest deadline that it knows, and then sleeps until the
- * next. While no call is watched, it parks indefinitely.
+ * next. While no call is watched, it parks, or ends if the scheduler is {@linkplain SystemTime#pause paused}.
  *
  * <p>A call wakes the thread only if its deadline precedes the planned wake-up. Most calls end long before their
  * deadline, so the thread sleeps through thousands of them, and wakes about once per shortest timeout at most.
@@ -43,7 +44,8 @@ final class TimeoutWatchdog implements Watch {
     /** The planned wake-up time of the thread. */
     private volatile long wakeUp = NEVER;
 
-    /** Null until a call is watched; published by writing {@link #wakeUp}. */
+    /** Null until a call is watched, and after the thread has ended. */
+    @GuardedBy("this")
     private @Nullable Thread thread;
 
     /**
@@ -150,16 +152,15 @@ final class TimeoutWatchdog implements Watch {
     private void wake(long deadline) {
         long seen = wakeUp;
         if (deadline < seen && WAKE_UP.compareAndSet(this, seen, AWAKE)) {
-            Thread known = thread;
-            if (known == null) {
-                start();
-            } else {
-                LockSupport.unpark(known);
-            }
+            unparkOrStart();
         }
     }
 
-    private void start() {
+    private synchronized void unparkOrStart() {
+        if (thread != null) {
+            LockSupport.unpark(thread);
+            return;
+        }
         Thread created = Daemons.create("reknit-timeout", this::run);
         thread = created;
         try {
@@ -174,10 +175,21 @@ final class TimeoutWatchdog implements Watch {
     private void run() {
         while (true) {
             long next = interruptDue();
+            if (next == NEVER && SystemTime.isPaused() && retire()) {
+                return;
+            }
             if (next != AWAKE) {
                 park(next);
             }
         }
+    }
+
+    /** Returns whether the thread may end. A concurrent call has either changed the wake-up time, or starts another. */
+    private synchronized boolean retire() {
+        if (wakeUp == NEVER) {
+            thread = null;
+        }
+        return thread == null;
     }
 
     /**
@@ -194,10 +206,11 @@ final class TimeoutWatchdog implements Watch {
     }
 
     private void park(long until) {
-        if (until == NEVER) {
+        long wait = SystemTime.idleWait(until == NEVER ? NEVER : until - now());
+        if (wait == NEVER) {
             LockSupport.park(this);
         } else {
-            LockSupport.parkNanos(this, until - now());
+            LockSupport.parkNanos(this, wait);
         }
         // Clears a stray interrupt, which would keep the thread from parking.
         boolean ignored = Thread.interrupted();

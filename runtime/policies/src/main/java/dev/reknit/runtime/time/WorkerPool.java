@@ -254,7 +254,9 @@ public final class WorkerPool {
 
     private long await(long nanos) {
         try {
-            return arrival.awaitNanos(nanos);
+            long wait = SystemTime.idleWait(nanos);
+            long left = nanos - wait + arrival.awaitNanos(wait);
+            return SystemTime.isPaused() ? 0 : left;
         } catch (InterruptedException leftBehind) {
             // Ignore the interrupt, which is left over from a finished task that interrupted its own thread.
             return nanos;
