@@ -4,6 +4,7 @@ import dev.reknit.Strategy;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.redundancy.Rotation.Slot;
+import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.view.PoolView;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -57,6 +58,7 @@ final class Group implements InvocationHandler {
     Object call(Method method, @Nullable Object[] arguments) throws Throwable {
         FieldPlan plan = plan();
         FieldPlan.Target target = plan.target(method);
+        SystemTime.resume();
         if (target.path().deferred() == null) {
             return new PoolCall(new Failover(this, plan, target, arguments)).call();
         }
@@ -69,6 +71,7 @@ final class Group implements InvocationHandler {
     /** Picks the member for a direct call; returns null if the call needs a {@link PoolCall}. */
     @Nullable
     Slot first() {
+        SystemTime.resume();
         Rotation known = rotation;
         if (known != null && known.isFixed() && known.isSimple()) {
             return known.next(turns);

@@ -240,7 +240,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         Members<?> members = reference.get();
         if (members != null && !members.closed && environment.scheduler() == SystemTime.INSTANCE) {
             members.refreshIfDue(environment);
-            environment.scheduler().schedule(MIN_GAP_NANOS, () -> keepFresh(reference, environment));
+            SystemTime.scheduleUpkeep(environment.scheduler(), MIN_GAP_NANOS, () -> keepFresh(reference, environment));
         }
     }
 

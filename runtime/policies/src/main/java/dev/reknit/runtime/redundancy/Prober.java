@@ -81,7 +81,7 @@ final class Prober {
             }));
         }
         // Rounds go through a queue, because pools that were created together all become due at the same time.
-        return environment.scheduler().schedule(nanos, () -> ProbeQueue.ROUNDS.add(round));
+        return SystemTime.scheduleUpkeep(environment.scheduler(), nanos, () -> ProbeQueue.ROUNDS.add(round));
     }
 
     /** A timer that may be pending when a test ends. */

@@ -4,6 +4,7 @@ import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
@@ -62,6 +63,7 @@ public final class RedundantField {
             throw new IllegalArgumentException("Redundant on " + site + ": the type of the field is " + type.getName()
                     + "; it must be an interface, and not a sealed one");
         }
+        SystemTime.resume();
         Group group = new Group(this, owner);
         ProxyWriter.Factory known = factory();
         // Start probing early only in the system environment. Otherwise a test that makes no call would be left with a
