@@ -46,9 +46,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -65,7 +67,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedHome extends StoreHome implements Viewed {
     private static final int THREADS = 16;
-    private static final Cleaner COLLECTED = Cleaner.create(task -> IoThread.create("reknit-shared-objects", task));
+
+    /** Uses a thread of the JDK, which does not retain the runtime's class loader. */
+    private static final Cleaner COLLECTED = Cleaner.create();
 
     private static final Executor CHECKPOINTS = IoThread.pool("reknit-checkpoints", THREADS);
 
@@ -104,6 +108,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         final DurableStore store;
         final Ownership ownership;
         final DurableClass type;
+        final Queue<Cleaner.Cleanable> cleanups = new ConcurrentLinkedQueue<>();
         volatile @Nullable WeakReference<Object> recovered;
 
         Held(DurableStore store, Ownership ownership, DurableClass type) {
@@ -269,8 +274,9 @@ public final class SharedHome extends StoreHome implements Viewed {
             return own.admit(owned, object, durable -> {
                 Identity other =
                         locked(identity, () -> admits(durable)) ? own.claims().claim(durable) : identity;
-                if (other == null) {
-                    var unused = COLLECTED.register(object.self(), releaseTask(identity));
+                Held current = held.get(identity);
+                if (other == null && current != null) {
+                    current.cleanups.add(COLLECTED.register(object.self(), releaseTask(identity)));
                 }
                 return other;
             });
@@ -312,8 +318,8 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     private void checkOpen(Identity identity) {
         if (closed) {
-            throw new IllegalStateException(
-                    identity + " cannot be loaded: store " + name + " was closed. Get the object again");
+            throw new IllegalStateException(identity + " cannot be loaded: store " + name
+                    + " was closed, for example by Reknit.shutdown(). Get the object again");
         }
     }
 
@@ -367,6 +373,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     private boolean release(Identity identity) {
         Held known = held.remove(identity);
         if (known != null) {
+            known.cleanups.forEach(Cleaner.Cleanable::clean);
             try (Environment.Binding here = environment.bind()) {
                 known.store.close();
                 if (known.isDrained()) {
