@@ -9,6 +9,7 @@ import dev.reknit.jdbc.transaction.ManagedTransaction;
 import dev.reknit.jdbc.transaction.TransactionSource;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.StoreException;
 import jakarta.transaction.HeuristicMixedException;
@@ -58,7 +59,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
     /**
      * The transaction that each thread last began or resumed here. Only the manager knows whether it is still current.
      */
-    private final ThreadLocal<@Nullable Begun> latest = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable Begun> latest = Unloading.threadLocal();
 
     private final Map<Transaction, Begun> suspended = new ConcurrentHashMap<>();
 

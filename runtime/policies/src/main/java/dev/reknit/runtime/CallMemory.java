@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.Unloading;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class CallMemory {
-    private static final ThreadLocal<@Nullable Remainder> LEFT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Remainder> LEFT = Unloading.threadLocal();
     private static final ThreadLocal<@Nullable Run> ATTEMPTING = new ThreadLocal<>();
 
     private final @Nullable Object self;

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.Unloading;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class CallNumbers {
     private static final AtomicLong LATEST = new AtomicLong();
     private static final ThreadLocal<@Nullable Running> RUNNING = new ThreadLocal<>();
-    private static final ThreadLocal<@Nullable Rejected> REJECTED = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Rejected> REJECTED = Unloading.threadLocal();
 
     private CallNumbers() {}
 

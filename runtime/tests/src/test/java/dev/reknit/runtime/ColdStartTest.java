@@ -2,7 +2,6 @@ package dev.reknit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.BreakerScope;
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Classify;
@@ -58,7 +57,8 @@ class ColdStartTest {
             circuitbreaker.PackedCounts circuitbreaker.StateChangePublisher
             circuitbreaker.Ticket circuitbreaker.Window config.SettingException
             circuitbreaker.BreakerFailures internal.AdmissionStack
-            internal.IncompleteRuntimeException internal.LazyBean metrics.BreakerMeters metrics.Counter
+            internal.IncompleteRuntimeException internal.LazyBean internal.Unloading
+            metrics.BreakerMeters metrics.Counter
             metrics.Instrument metrics.InvocationMeters metrics.MeterSet metrics.RetryMeters metrics.RetryMeters$End
             retry.BackoffDelays retry.RetryFactory retry.RetryNumbers retry.RetryPolicy retry.RetrySettings
             time.Daemons time.Daemons$Creation time.Nanos view.Viewed ~Backoff ~BreakerScope ~BreakerState

@@ -5,6 +5,7 @@ import dev.reknit.jdbc.connection.HikariOverflow;
 import dev.reknit.jdbc.transaction.JoinedConnection.Opener;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.PoolOrder;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,7 +50,7 @@ final class ConnectionOrder implements PoolOrder.Pool {
     private final boolean isPlain;
     private final boolean isPooled;
     private final Set<Site> users = ConcurrentHashMap.newKeySet();
-    private final ThreadLocal<Holdings> holdings = ThreadLocal.withInitial(Holdings::new);
+    private final ThreadLocal<Holdings> holdings = Unloading.threadLocal(Holdings::new);
     private final PoolPriority priority = new PoolPriority();
     private final Semaphore overflow = new Semaphore(1);
 

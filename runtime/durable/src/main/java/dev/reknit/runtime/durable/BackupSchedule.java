@@ -22,6 +22,7 @@ import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.internal.History;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
 import java.time.Duration;
@@ -90,6 +91,7 @@ public final class BackupSchedule {
     private volatile boolean hurries;
 
     private volatile boolean closed;
+    private volatile @Nullable Cancellable timer;
 
     private BackupSchedule(
             StoreSettings settings,
@@ -215,7 +217,7 @@ public final class BackupSchedule {
     }
 
     private void runIn(Duration delay) {
-        var unused = environment.scheduler().schedule(delay.toNanos(), this::run);
+        timer = environment.scheduler().schedule(delay.toNanos(), this::run);
     }
 
     private void run() {
@@ -433,6 +435,10 @@ public final class BackupSchedule {
         end();
         synchronized (turn) {
             closed = true;
+            Cancellable pending = timer;
+            if (pending != null) {
+                pending.cancel();
+            }
         }
         Backups.schedules(environment).remove(name, this);
     }

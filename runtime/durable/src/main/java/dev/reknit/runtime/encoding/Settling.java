@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.types.ResolvedType;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.TypeArguments;
 import dev.reknit.runtime.encoding.types.Variable;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.DeclaredField;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Settling {
-    private static final ClassValue<Settling> ALL = new ClassValue<>() {
+    private static final ClassValue<Settling> ALL = new ClassCache<>() {
         @Override
         protected Settling computeValue(Class<?> type) {
             return new Settling(type);

@@ -4,6 +4,7 @@ import dev.reknit.runtime.context.ContextCarrier.Captured;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.internal.TransientErrors;
 import java.lang.ref.WeakReference;
@@ -36,7 +37,7 @@ public final class Contexts {
     /** The carriers, by class loader. An entry lasts as long as any class refers to its list. */
     private static final Map<ClassLoader, WeakReference<List<ContextCarrier>>> BY_LOADER = new WeakHashMap<>();
 
-    private static final ClassValue<List<ContextCarrier>> BY_CLASS = new ClassValue<>() {
+    private static final ClassValue<List<ContextCarrier>> BY_CLASS = new ClassCache<>() {
         @Override
         protected List<ContextCarrier> computeValue(Class<?> owner) {
             return carriers(owner.getClassLoader());

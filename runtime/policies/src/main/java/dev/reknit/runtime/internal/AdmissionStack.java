@@ -56,7 +56,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     private static final ThreadLocal<long @Nullable []> FRAMES = new ThreadLocal<>();
 
     /** The attempts of the shared frames, at the indexes of these frames. */
-    private static final ThreadLocal<@Nullable Object @Nullable []> ATTEMPTS = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Object @Nullable []> ATTEMPTS = Unloading.threadLocal();
 
     private static final AtomicLong IDS = new AtomicLong();
 

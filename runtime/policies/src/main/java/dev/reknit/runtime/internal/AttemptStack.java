@@ -11,7 +11,7 @@ public final class AttemptStack {
     /** The first attempt of any call. */
     public static final Entry FIRST = new Entry(1, null);
 
-    private static final ThreadLocal<AttemptStack> OF_THREAD = ThreadLocal.withInitial(AttemptStack::new);
+    private static final ThreadLocal<AttemptStack> OF_THREAD = Unloading.threadLocal(AttemptStack::new);
 
     /**
      * Whether any stack was ever created. Lets applications that never expose an attempt skip the thread-local lookup.

@@ -2,6 +2,7 @@ package dev.reknit.runtime.lock;
 
 import dev.reknit.LockedException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Lease {
-    private static final ThreadLocal<@Nullable Frame> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Frame> CURRENT = Unloading.threadLocal();
 
     private static final long[] NO_TOKENS = {};
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.search;
 
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.client.RequestMethods;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.ClassCode;
 import dev.reknit.runtime.internal.ClassCode.Kind;
 import dev.reknit.runtime.internal.ClassCode.Use;
@@ -62,7 +63,7 @@ record ReachedCode(
     private static final Pattern FUNCTION = Pattern.compile(
             "java\\.util\\.function\\.\\w+|java\\.util\\.concurrent\\.Callable|java\\.lang\\.Runnable|kotlin\\.jvm\\.functions\\.\\w+");
 
-    private static final ClassValue<Known> KNOWN = new ClassValue<>() {
+    private static final ClassValue<Known> KNOWN = new ClassCache<>() {
         @Override
         protected Known computeValue(Class<?> type) {
             return new Known(new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), new ConcurrentHashMap<>());

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassCache;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class CaptureLayouts {
     }
 
     private static ClassValue<CaptureLayout> remember(Function<Class<?>, CaptureLayout> how) {
-        return new ClassValue<>() {
+        return new ClassCache<>() {
             @Override
             protected CaptureLayout computeValue(Class<?> type) {
                 return how.apply(type);

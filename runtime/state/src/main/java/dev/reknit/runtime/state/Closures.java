@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.Callable;
@@ -19,7 +20,7 @@ final class Closures {
         OTHER
     }
 
-    private static final ClassValue<Kind> KINDS = new ClassValue<>() {
+    private static final ClassValue<Kind> KINDS = new ClassCache<>() {
         @Override
         protected Kind computeValue(Class<?> type) {
             boolean isFunction = type.isHidden()

@@ -5,6 +5,7 @@ import dev.reknit.Ephemeral;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.Host;
 import java.io.Serializable;
 import java.lang.reflect.Array;
@@ -44,7 +45,7 @@ final class DeepCopy {
 
     private static final String OWN_COLLECTIONS = DeepCopy.class.getPackageName() + ".collections";
 
-    private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {
+    private static final ClassValue<Layout> LAYOUTS = new ClassCache<>() {
         @Override
         protected Layout computeValue(Class<?> type) {
             return Layout.of(type);

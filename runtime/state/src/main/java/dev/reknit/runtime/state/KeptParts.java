@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -49,7 +50,7 @@ final class KeptParts {
             EnumMap.class,
             ConcurrentHashMap.class);
 
-    private static final ClassValue<References> REFERENCES = new ClassValue<>() {
+    private static final ClassValue<References> REFERENCES = new ClassCache<>() {
         @Override
         protected References computeValue(Class<?> type) {
             return References.of(type);

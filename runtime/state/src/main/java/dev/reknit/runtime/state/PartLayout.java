@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassCache;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.nio.Buffer;
@@ -31,7 +32,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
             "java.util.Collections$Checked",
             "java.util.Collections$SetFromMap");
 
-    private static final ClassValue<PartLayout> LAYOUTS = new ClassValue<>() {
+    private static final ClassValue<PartLayout> LAYOUTS = new ClassCache<>() {
         @Override
         protected PartLayout computeValue(Class<?> type) {
             try {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Objects;
@@ -25,7 +26,7 @@ record TrackedFields(boolean woven, Set<String> copied, Set<String> near) {
 
     private static final TrackedFields NONE = new TrackedFields(false, Set.of(), Set.of());
 
-    private static final ClassValue<TrackedFields> OF = new ClassValue<>() {
+    private static final ClassValue<TrackedFields> OF = new ClassCache<>() {
         @Override
         protected TrackedFields computeValue(Class<?> type) {
             return find(type);

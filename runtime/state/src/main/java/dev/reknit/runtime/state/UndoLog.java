@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Unloading;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UndoLog extends EntryStack {
     private static final UndoLog NONE = new UndoLog(ScopeSlot.ofNobody());
-    private static final ThreadLocal<UndoLog> LOGS = ThreadLocal.withInitial(() -> NONE);
+    private static final ThreadLocal<UndoLog> LOGS = Unloading.threadLocal(() -> NONE);
 
     /** The number of the innermost scope. */
     private long epoch;

@@ -9,6 +9,7 @@ import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.time.SystemTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -184,6 +185,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private void addHook() {
         assert Thread.holdsLock(this);
         if (environment == Environment.system() && hook == null) {
+            SystemTime.resume();
             hook = ExitHook.add("reknit-end", this::end);
         }
     }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.store;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.time.SystemTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +65,7 @@ final class UnusedSettings {
             dropKnown();
             if (!keys.isEmpty() && !isScheduled && environment == Environment.system()) {
                 isScheduled = true;
-                var unused = environment.scheduler().schedule(DELAY_NANOS, this::report);
+                var unused = SystemTime.scheduleUpkeep(environment.scheduler(), DELAY_NANOS, this::report);
             }
         }
         if (!hasSettings) {

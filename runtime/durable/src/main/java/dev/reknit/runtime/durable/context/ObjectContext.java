@@ -249,7 +249,7 @@ public final class ObjectContext {
     /** Closes the object, because its store is closed. Needs no lock. */
     public void storeClosed() {
         close("its store was closed");
-        journal.close("store " + store + " was closed");
+        journal.close("store " + store + " was closed, for example by Reknit.shutdown()");
     }
 
     /** Closes the object and rejects all changes, including changes by calls that are not journaled. */

@@ -9,6 +9,7 @@ import dev.reknit.runtime.reliability.Lifetimes;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +73,7 @@ final class LoggedLifetimes implements RecordReader {
     }
 
     private static void schedule(WeakReference<LoggedLifetimes> reference, Environment environment) {
-        var unused = environment.scheduler().schedule(MINUTE, () -> {
+        var unused = SystemTime.scheduleUpkeep(environment.scheduler(), MINUTE, () -> {
             LoggedLifetimes logged = reference.get();
             if (logged != null && logged.keeps) {
                 schedule(reference, environment);

@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.view.StoreView;
 import dev.reknit.runtime.view.Viewed;
 import java.util.List;
@@ -26,7 +27,8 @@ public final class StoreMonitor implements StoreExtension, Viewed {
         store.context().extend(monitor);
         environment.states().replaceNamed(store.toString(), StoreMonitor.class, monitor);
         if (environment == Environment.system()) {
-            var unused = environment.scheduler().schedule(BEAN_NANOS, () -> StoreBean.register(store));
+            var unused =
+                    SystemTime.scheduleUpkeep(environment.scheduler(), BEAN_NANOS, () -> StoreBean.register(store));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.registry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
+import dev.reknit.runtime.internal.Unloading;
 import java.lang.ref.WeakReference;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -27,7 +28,7 @@ final class PinnedObjects {
     private static final int MIN_BYTES = 256;
 
     /** The object that a thread has pinned last. */
-    private static final ThreadLocal<@Nullable Pin> LATEST = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Pin> LATEST = Unloading.threadLocal();
 
     private final long maxBytes;
     /** The oldest first. */

@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.fields.DeclaredField;
@@ -27,7 +28,7 @@ final class UnsavedFields {
     /** The classes whose unsaved fields do not depend on the state. */
     static final Set<Class<?>> INDEPENDENT = Set.of(Outbox.class);
 
-    private static final ClassValue<UnsavedFields> ALL = new ClassValue<>() {
+    private static final ClassValue<UnsavedFields> ALL = new ClassCache<>() {
         @Override
         protected UnsavedFields computeValue(Class<?> type) {
             return new UnsavedFields(type);

@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.IdentityHashMap;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConstantSerializer extends Serializer {
     private static final Shape.Field NAME = new Shape.Field("constant", "Ljava/lang/String;", true);
 
-    private static final ClassValue<ConstantSerializer> FORMS = new ClassValue<>() {
+    private static final ClassValue<ConstantSerializer> FORMS = new ClassCache<>() {
         @Override
         protected ConstantSerializer computeValue(Class<?> type) {
             Shape own = Serializers.of(type)

@@ -7,12 +7,13 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.InstanceLock;
 import java.util.List;
 
 /** Writes a reference to another durable object, as its class and its key. */
 public final class OwnerSerializer extends Serializer {
-    private static final ClassValue<Serializer> FORMS = new ClassValue<>() {
+    private static final ClassValue<Serializer> FORMS = new ClassCache<>() {
         @Override
         protected Serializer computeValue(Class<?> type) {
             Serializer state = Serializers.of(type);

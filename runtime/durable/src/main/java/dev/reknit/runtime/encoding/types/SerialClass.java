@@ -4,6 +4,7 @@ import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.io.Externalizable;
 import java.io.IOException;
@@ -32,7 +33,7 @@ record SerialClass(
         @Nullable Constructor<?> constructor,
         @Nullable Method writeReplace,
         @Nullable Method readResolve) {
-    private static final ClassValue<SerialClass> ALL = new ClassValue<>() {
+    private static final ClassValue<SerialClass> ALL = new ClassCache<>() {
         @Override
         protected SerialClass computeValue(Class<?> type) {
             boolean isExternal = Externalizable.class.isAssignableFrom(type);

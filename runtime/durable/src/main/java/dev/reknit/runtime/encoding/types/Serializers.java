@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.util.Comparator;
 import java.util.Objects;
@@ -18,7 +19,7 @@ public final class Serializers {
     static final String UNNAMED =
             "which is a local or anonymous class, whose name is not stable: make it a static nested class";
 
-    private static final ClassValue<Serializer> FORMS = new ClassValue<>() {
+    private static final ClassValue<Serializer> FORMS = new ClassCache<>() {
         @Override
         protected Serializer computeValue(Class<?> type) {
             return find(type);

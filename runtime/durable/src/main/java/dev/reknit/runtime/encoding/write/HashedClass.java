@@ -5,6 +5,7 @@ import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.encoding.types.Codecs;
+import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;
 import java.lang.reflect.Field;
@@ -16,7 +17,7 @@ import java.util.Arrays;
  * interfaces takes longer than reading its fields.
  */
 public final class HashedClass {
-    private static final ClassValue<HashedClass> OF = new ClassValue<>() {
+    private static final ClassValue<HashedClass> OF = new ClassCache<>() {
         @Override
         protected HashedClass computeValue(Class<?> type) {
             return new HashedClass(type);

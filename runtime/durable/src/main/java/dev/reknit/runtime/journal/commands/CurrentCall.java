@@ -1,12 +1,13 @@
 package dev.reknit.runtime.journal.commands;
 
+import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.SameInputs;
 import org.jspecify.annotations.Nullable;
 
 /** The command that a thread is running. Each thread has one instance. */
 public final class CurrentCall {
-    private static final ThreadLocal<CurrentCall> THREADS = ThreadLocal.withInitial(CurrentCall::new);
+    private static final ThreadLocal<CurrentCall> THREADS = Unloading.threadLocal(CurrentCall::new);
 
     /** Whether this process has ever run a command. Not volatile, since a thread needs to see only its own write. */
     private static boolean used;
