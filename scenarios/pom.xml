@@ -33,6 +33,7 @@
         <module>soak</module>
         <module>suites</module>
         <module>starter</module>
+        <module>toolchain</module>
         <module>house</module>
     </modules>
 
