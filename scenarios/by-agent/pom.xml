@@ -55,7 +55,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <argLine>-javaagent:${reknit.agent.jar} ${test.jvm.options} -Xshare:auto</argLine>
+                    <argLine>"-javaagent:${reknit.agent.jar}" ${test.jvm.options} -Xshare:auto</argLine>
                     <excludes>
                         <exclude>**/*$*</exclude>
                         <exclude>${scenarios.long}</exclude>

@@ -117,7 +117,7 @@
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <argLine>-javaagent:${reknit.agent.jar} ${test.jvm.options} -Xshare:auto</argLine>
+                            <argLine>"-javaagent:${reknit.agent.jar}" ${test.jvm.options} -Xshare:auto</argLine>
                             <reportNameSuffix>reknit-agent-too</reportNameSuffix>
                             <includes>
                                 <include>**/SubclassesTest.java</include>

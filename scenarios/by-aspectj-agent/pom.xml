@@ -107,7 +107,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <argLine>-javaagent:${org.aspectj:aspectjweaver:jar} ${test.jvm.options} -Xshare:auto</argLine>
+                    <argLine>"-javaagent:${org.aspectj:aspectjweaver:jar}" ${test.jvm.options} -Xshare:auto</argLine>
                     <excludedGroups>own-weaver</excludedGroups>
                     <excludes>
                         <exclude>**/*$*</exclude>
@@ -134,7 +134,7 @@
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <argLine>-javaagent:${reknit.agent.jar} -javaagent:${org.aspectj:aspectjweaver:jar} ${test.jvm.options} -Xshare:auto</argLine>
+                            <argLine>"-javaagent:${reknit.agent.jar}" "-javaagent:${org.aspectj:aspectjweaver:jar}" ${test.jvm.options} -Xshare:auto</argLine>
                             <reportNameSuffix>reknit-agent-first</reportNameSuffix>
                             <includes>
                                 <include>**/SubclassesTest.java</include>
@@ -153,7 +153,7 @@
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <argLine>-javaagent:${org.aspectj:aspectjweaver:jar} -javaagent:${reknit.agent.jar} ${test.jvm.options} -Xshare:auto</argLine>
+                            <argLine>"-javaagent:${org.aspectj:aspectjweaver:jar}" "-javaagent:${reknit.agent.jar}" ${test.jvm.options} -Xshare:auto</argLine>
                             <reportNameSuffix>reknit-agent-last</reportNameSuffix>
                             <includes>
                                 <include>**/SubclassesTest.java</include>

@@ -86,7 +86,7 @@
                             </goals>
                             <configuration>
                                 <!-- Besides what is annotated, every other method. -->
-                                <argLine>-javaagent:${project.basedir}/../../../agent/target/reknit-agent.jar=rules=${project.basedir}/../every-method.rules ${test.jvm.options} -Xshare:auto</argLine>
+                                <argLine>"-javaagent:${project.basedir}/../../../agent/target/reknit-agent.jar=rules=${project.basedir}/../every-method.rules" ${test.jvm.options} -Xshare:auto</argLine>
                                 <reportNameSuffix>by-agent</reportNameSuffix>
                                 <excludes>
                                     <exclude>**/*$*</exclude>
