@@ -44,7 +44,7 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
         }
         for (String each : annotation.exclude()) {
             try {
-                var unused = Exclusions.matching(List.of(each));
+                var unused = Exclusions.matching(List.of(Exclusions.withSlashes(each)));
             } catch (PatternSyntaxException e) {
                 Violation.refuseAny(
                         List.of(new Violation("exclude", '"' + each + '"', "a glob pattern such as *.tmp")),

@@ -1,7 +1,11 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.internal.OperatingSystem;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.LinkedHashSet;
@@ -10,6 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The patterns of paths that a backup excludes. A pattern that begins with {@code /} matches paths relative to the
@@ -28,22 +33,51 @@ final class Exclusions {
      */
     static List<String> from(Path root, List<String> patterns) {
         Set<String> all = new LinkedHashSet<>();
-        String folder = root + "/";
         for (String each : patterns) {
-            String pattern = each.replaceFirst("/$", "");
+            String pattern = withSlashes(each).replaceFirst("/$", "");
             String plain = pattern.replaceFirst("^\\./", "");
-            String absolute = plain.startsWith("/") ? plain : Path.of("").toAbsolutePath() + "/" + plain;
             all.add(plain.equals(pattern) ? pattern : "/" + plain);
             // This variant is recorded as a separate pattern, so that the patterns in existing backups keep their
             // meaning.
             if (plain.matches("/?\\*\\*/.+")) {
                 all.add("/" + plain.replaceFirst("^/?(\\*\\*/)+", ""));
             }
-            if (pattern.contains("/") && absolute.startsWith(folder)) {
-                all.add("/" + absolute.substring(folder.length()));
+            String within = pattern.contains("/") ? within(root, plain) : null;
+            if (within != null) {
+                all.add("/" + within);
             }
         }
         return List.copyOf(all);
+    }
+
+    /**
+     * On Windows, replaces the backslashes that separate names. A backslash still escapes the special characters that
+     * a name can contain there. In a recorded pattern, it is an escape on every system.
+     */
+    static String withSlashes(String pattern) {
+        return OperatingSystem.IS_WINDOWS ? pattern.replaceAll("\\\\(?![\\[\\]{},])", "/") : pattern;
+    }
+
+    /** Returns the part of a pattern that follows a path to the source folder; null if it begins with no such path. */
+    private static @Nullable String within(Path root, String pattern) {
+        String folder = root.toString().replace(File.separatorChar, '/') + "/";
+        String absolute = pattern.startsWith("/") || new File(pattern).isAbsolute()
+                ? pattern
+                : Path.of("").toAbsolutePath().toString().replace(File.separatorChar, '/') + "/" + pattern;
+        if (absolute.startsWith(folder)) {
+            return absolute.substring(folder.length());
+        }
+        // The path may lead through a link, or differ in case.
+        for (int slash = absolute.indexOf('/', 1); slash > 0; slash = absolute.indexOf('/', slash + 1)) {
+            try {
+                if (Files.isSameFile(Path.of(absolute.substring(0, slash + 1)), root)) {
+                    return absolute.substring(slash + 1);
+                }
+            } catch (IOException | InvalidPathException noFolder) {
+                // A longer prefix may still be valid, as in //server/share.
+            }
+        }
+        return null;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreException;
@@ -17,7 +18,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -194,7 +194,7 @@ final class FolderRestore {
                         .saveIn(each.getValue());
                 new UnfinishedRestore(each.getValue()).finish();
             }
-            Files.delete(each.getValue().path().resolve(StoreLayout.LOCK));
+            FileOperations.delete(each.getValue().path().resolve(StoreLayout.LOCK));
         }
         List<Path> changed = new ArrayList<>();
         for (Open each : finished) {
@@ -271,8 +271,7 @@ final class FolderRestore {
         for (Written each : batch) {
             if (!each.file().equals(each.place())) {
                 clear(each.place());
-                Files.move(
-                        each.file(), each.place(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                FileOperations.rename(each.file(), each.place());
             }
         }
         batch.clear();
@@ -283,7 +282,7 @@ final class FolderRestore {
         for (Written each : batch) {
             each.channel().close();
             if (!each.file().equals(each.place())) {
-                Files.deleteIfExists(each.file());
+                FileOperations.deleteIfExists(each.file());
             }
         }
         for (DiskFolder each : stores.values()) {
@@ -358,7 +357,7 @@ final class FolderRestore {
     private void putFolder(Path place, Entry entry) throws IOException {
         boolean isNew = !Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS);
         if (isNew) {
-            Files.deleteIfExists(place);
+            FileOperations.deleteIfExists(place);
             Files.createDirectory(place, FileAttributes.PRIVATE_FOLDER);
         } else if (!Files.isWritable(place)) {
             FileAttributes.open(place);
@@ -421,8 +420,8 @@ final class FolderRestore {
     }
 
     private static boolean sync(Path folder) {
-        try (FileChannel channel = FileChannel.open(folder)) {
-            channel.force(true);
+        try {
+            SharedFiles.sync(folder);
             return true;
         } catch (IOException unsupported) {
             return false;
@@ -449,7 +448,7 @@ final class FolderRestore {
                 }
             }
         }
-        return isEmpty && Files.deleteIfExists(path);
+        return isEmpty && FileOperations.deleteIfExists(path);
     }
 
     private void putFile(Path place, Entry entry) throws IOException {
@@ -486,7 +485,7 @@ final class FolderRestore {
 
     private Path temporary(Path place) throws IOException {
         Path temporary = place.resolveSibling(TEMPORARY + batch.size());
-        Files.deleteIfExists(temporary);
+        FileOperations.deleteIfExists(temporary);
         return temporary;
     }
 
@@ -509,7 +508,7 @@ final class FolderRestore {
         } catch (IOException | RuntimeException e) {
             out.close();
             if (how == StandardOpenOption.CREATE_NEW) {
-                Files.delete(file);
+                FileOperations.delete(file);
             }
             throw e;
         }
@@ -574,7 +573,7 @@ final class FolderRestore {
         Files.createSymbolicLink(temporary, FileNames.path(entry.target()));
         FileAttributes.restore(temporary, entry);
         clear(place);
-        Files.move(temporary, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        FileOperations.rename(temporary, place);
     }
 
     /** Restores a hard link. If its first name is not selected, the first selected name gets the content. */
@@ -589,8 +588,8 @@ final class FolderRestore {
         Path temporary = temporary(place);
         Files.createLink(temporary, first);
         clear(place);
-        Files.deleteIfExists(place); // A rename between two links to the same file does nothing.
-        Files.move(temporary, place, StandardCopyOption.ATOMIC_MOVE);
+        FileOperations.deleteIfExists(place); // A rename between two links to the same file does nothing.
+        FileOperations.rename(temporary, place);
     }
 
     private Entry outside(String path) throws IOException {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
@@ -217,10 +217,8 @@ public final class FolderLeaseStore implements LeaseStore {
         if (plain.size() > KEPT_NAMES) {
             idle.addAll(plain);
         }
-        if (!idle.isEmpty() && raiseFloor(highest)) {
-            for (Path each : idle) {
-                LockFile.deleteIfFree(each, highest);
-            }
+        if (!idle.isEmpty()) {
+            raiseFloorAndDelete(highest, idle);
         }
     }
 
@@ -228,11 +226,11 @@ public final class FolderLeaseStore implements LeaseStore {
         return LockFile.peek(folder.resolve(FLOOR)).token();
     }
 
-    /** Raises the lower bound of future tokens. Returns false if another sweep is doing the same. */
-    private boolean raiseFloor(long token) throws IOException {
+    /** Raises the lower bound of future tokens, and deletes the free files, unless another sweep is running. */
+    private void raiseFloorAndDelete(long token, List<Path> idle) throws IOException {
         try (LockFile turn = LockFile.open(folder.resolve(FLOOR + SUFFIX))) {
             if (turn == null || !turn.tryLock()) {
-                return false;
+                return;
             }
             Path next = folder.resolve(FLOOR + ".tmp");
             Files.writeString(
@@ -241,8 +239,10 @@ public final class FolderLeaseStore implements LeaseStore {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.SYNC);
-            Files.move(next, folder.resolve(FLOOR), StandardCopyOption.ATOMIC_MOVE);
-            return true;
+            FileOperations.rename(next, folder.resolve(FLOOR));
+            for (Path each : idle) {
+                LockFile.deleteIfFree(each, token);
+            }
         }
     }
 

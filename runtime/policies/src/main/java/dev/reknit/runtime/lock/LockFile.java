@@ -1,12 +1,17 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.runtime.internal.FileOperations;
+import dev.reknit.runtime.internal.OperatingSystem;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
@@ -34,6 +39,7 @@ final class LockFile implements AutoCloseable {
     private static final Pattern CONTENT =
             Pattern.compile("([0-9]{1,18})\n(?:process ([0-9]{1,18})\n)?(?:until ([0-9]{1,18})\n)?");
     private static final int TRIES = 20;
+    private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
 
     private final Path path;
     private RandomAccessFile file;
@@ -64,7 +70,11 @@ final class LockFile implements AutoCloseable {
 
     private LockFile(Path path) throws IOException {
         this.path = path;
-        this.file = new RandomAccessFile(path.toFile(), "rw");
+        this.file = openFile(path);
+    }
+
+    private static RandomAccessFile openFile(Path path) throws IOException {
+        return FileOperations.retryWhileInUse(path, () -> new RandomAccessFile(path.toFile(), "rw"));
     }
 
     /** Opens or creates a file. Returns null if this process has it open already. */
@@ -80,27 +90,49 @@ final class LockFile implements AutoCloseable {
     static Content peek(Path path) throws IOException {
         synchronized (OPEN) {
             try {
-                return Content.of(OPEN.contains(path) ? "" : Files.readString(path, StandardCharsets.ISO_8859_1));
+                return Content.of(OPEN.contains(path) ? "" : FileOperations.retryWhileInUse(path, () -> Files.readString(path, StandardCharsets.ISO_8859_1)));
             } catch (NoSuchFileException deleted) {
                 return Content.of("");
             }
         }
     }
 
-    /** Deletes a file if it is free, and its token does not exceed a limit. */
+    /** Deletes a file if it is free, and its token does not exceed a limit. One process at a time may call this. */
     static void deleteIfFree(Path path, long maxToken) throws IOException {
         synchronized (OPEN) {
+            if (OperatingSystem.IS_WINDOWS) {
+                deleteUnlessOpen(path, maxToken);
+                return;
+            }
             try (LockFile open = open(path)) {
                 if (open != null && open.tryLock() && !open.content.isOnHold() && open.content.token() <= maxToken) {
                     open.write(TOMBSTONE + UUID.randomUUID() + "\n");
                     try {
                         Files.delete(path);
-                    } catch (IOException notWhileOpen) { // Some systems, such as Windows, cannot delete an open file.
+                    } catch (IOException notWhileOpen) { // Some network file systems cannot delete an open file.
                         open.write(open.content, false);
                         throw notWhileOpen;
                     }
                 }
             }
+        }
+    }
+
+    /**
+     * Windows can delete a file that a channel has open, but not one that a {@link RandomAccessFile} has open. The
+     * deletion therefore fails, and changes nothing, while any process is about to lock the file.
+     */
+    private static void deleteUnlessOpen(Path path, long maxToken) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            if (!OPEN.contains(path) && channel.tryLock(LOCKED_BYTE, 1, false) != null) {
+                Content content = peek(path);
+                if (!content.isOnHold() && content.token() <= maxToken) {
+                    Files.delete(path);
+                    channel.write(StandardCharsets.ISO_8859_1.encode(TOMBSTONE + UUID.randomUUID() + "\n"));
+                }
+            }
+        } catch (FileSystemException | OverlappingFileLockException inUse) {
+            // The file is left for the next sweep.
         }
     }
 
@@ -121,7 +153,7 @@ final class LockFile implements AutoCloseable {
             if (locked) {
                 tombstone = text;
                 file.close();
-                file = new RandomAccessFile(path.toFile(), "rw");
+                file = openFile(path);
             } else {
                 // The file names no holder, so a sweep may be holding the lock briefly. Wait and try again.
                 LockSupport.parkNanos(1_000_000);
@@ -132,7 +164,7 @@ final class LockFile implements AutoCloseable {
 
     private boolean lock() throws IOException {
         try {
-            return file.getChannel().tryLock(Long.MAX_VALUE - 1, 1, false) != null;
+            return file.getChannel().tryLock(LOCKED_BYTE, 1, false) != null;
         } catch (OverlappingFileLockException byAnotherClassLoader) {
             return false;
         }

@@ -1,11 +1,11 @@
 package dev.reknit.runtime.quorum;
 
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.SharedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -92,7 +92,7 @@ final class FolderMemberStore implements MemberStore {
         SharedFiles.create(cell.resolve(name), next);
         SharedFiles.sync(cell);
         try {
-            Files.move(cell.resolve(before.name + HEAD), cell.resolve(name + HEAD), StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(cell.resolve(before.name + HEAD), cell.resolve(name + HEAD));
         } catch (NoSuchFileException overtaken) {
             // Leave the new version's file for the next writer to delete: NFS can throw this even if the rename has
             // succeeded.
@@ -102,7 +102,7 @@ final class FolderMemberStore implements MemberStore {
         synced.put(number, name);
         for (String each : SharedFiles.list(cell)) {
             if (number(each) < number(name)) {
-                Files.deleteIfExists(cell.resolve(each));
+                FileOperations.deleteIfExists(cell.resolve(each));
             }
         }
         return true;
@@ -116,11 +116,11 @@ final class FolderMemberStore implements MemberStore {
             SharedFiles.create(temporary.resolve(name), bytes);
             Files.createFile(temporary.resolve(name + HEAD));
             SharedFiles.sync(temporary);
-            Files.move(temporary, cell, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(temporary, cell);
         } catch (IOException e) {
-            Files.deleteIfExists(temporary.resolve(name));
-            Files.deleteIfExists(temporary.resolve(name + HEAD));
-            Files.deleteIfExists(temporary);
+            FileOperations.deleteIfExists(temporary.resolve(name));
+            FileOperations.deleteIfExists(temporary.resolve(name + HEAD));
+            FileOperations.deleteIfExists(temporary);
             if (current(cell) == null) {
                 throw e;
             }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.shipping;
 
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.SharedFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -7,7 +8,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ record FolderSite(Path folder) implements Site {
         } catch (NoSuchFileException e) {
             throw Files.isDirectory(folder) ? e : Site.folderIsGone(e);
         } finally {
-            Files.deleteIfExists(unfinished);
+            FileOperations.deleteIfExists(unfinished);
         }
         SharedFiles.sync(folder);
         return true;
@@ -54,9 +54,9 @@ record FolderSite(Path folder) implements Site {
         Path unfinished = folder.resolve(Site.unfinished(name));
         try {
             SharedFiles.create(unfinished, bytes);
-            Files.move(unfinished, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(unfinished, folder.resolve(name));
         } finally {
-            Files.deleteIfExists(unfinished);
+            FileOperations.deleteIfExists(unfinished);
         }
         SharedFiles.sync(folder);
     }
@@ -78,7 +78,7 @@ record FolderSite(Path folder) implements Site {
 
     @Override
     public void delete(String name) throws IOException {
-        Files.deleteIfExists(folder.resolve(name));
+        FileOperations.deleteIfExists(folder.resolve(name));
     }
 
     @Override

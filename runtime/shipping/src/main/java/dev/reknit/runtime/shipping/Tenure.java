@@ -1,5 +1,6 @@
 package dev.reknit.runtime.shipping;
 
+import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.shipping.Terms.Term;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
@@ -475,8 +476,7 @@ final class Tenure {
     }
 
     private static String quoted(Object place) {
-        String text = place.toString();
-        return text.matches("[\\w./:@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return OperatingSystem.shellArgument(place.toString());
     }
 
     private synchronized Ticket ticket() {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,7 +13,6 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -114,7 +114,7 @@ public final class DiskFolder implements Folder {
         Set<OpenOption> all = Set.of(options);
         boolean isNew = all.contains(StandardOpenOption.CREATE_NEW)
                 || (all.contains(StandardOpenOption.CREATE) && Files.notExists(file));
-        FileChannel channel = FileChannel.open(file, all, OWNERS_FILE);
+        FileChannel channel = FileOperations.retryWhileInUse(file, () -> FileChannel.open(file, all, OWNERS_FILE));
         try {
             if (isNew) {
                 FileOwners.handOver(file);
@@ -122,7 +122,7 @@ public final class DiskFolder implements Folder {
             return channel;
         } catch (IOException e) {
             channel.close();
-            Files.deleteIfExists(file);
+            FileOperations.deleteIfExists(file);
             throw e;
         }
     }
@@ -131,11 +131,8 @@ public final class DiskFolder implements Folder {
     public void rename(String from, String to) throws IOException {
         IoThread.run(() -> {
             lock.checkHeld();
-            Files.move(
-                    path.resolve(from),
-                    path.resolve(to),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            FileOperations.rename(path.resolve(from),
+                    path.resolve(to));
         });
     }
 
@@ -143,7 +140,7 @@ public final class DiskFolder implements Folder {
     public void delete(String name) throws IOException {
         IoThread.run(() -> {
             lock.checkHeld();
-            Files.delete(path.resolve(name));
+            FileOperations.delete(path.resolve(name));
         });
     }
 

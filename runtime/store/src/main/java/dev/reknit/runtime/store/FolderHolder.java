@@ -23,15 +23,23 @@ record FolderHolder(String process, @Nullable String file) {
     /** The tolerance for start times, which are rounded, and are derived from the rounded boot time. */
     private static final Duration SAME_START = Duration.ofSeconds(1);
 
+    private static volatile @Nullable String knownHost;
+
     static FolderHolder ofThisProcess(@Nullable String file) {
         ProcessHandle process = ProcessHandle.current();
         Instant started = process.info().startInstant().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.SECONDS);
         return new FolderHolder("process " + process.pid() + " on " + host() + ", started " + started, file);
     }
 
+    /** Returns the name of this machine. A successful lookup is not repeated, because it can take seconds. */
     static String host() {
         try {
-            return InetAddress.getLocalHost().getHostName();
+            String host = knownHost;
+            if (host == null) {
+                host = InetAddress.getLocalHost().getHostName();
+                knownHost = host;
+            }
+            return host;
         } catch (UnknownHostException e) {
             return "an unnamed host";
         }

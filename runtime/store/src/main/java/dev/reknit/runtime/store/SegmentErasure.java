@@ -51,17 +51,19 @@ final class SegmentErasure {
             @Nullable FolderAccess readers)
             throws IOException {
         String name = Segments.name(first);
+        SegmentErasure erasure;
         try (DataFile file = folder.open(name)) {
             FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first);
             if (header == null) {
                 String flaw = "" + FileHeader.flaw(file, FileHeader.Kind.SEGMENT, first);
                 throw new StoreCorruptException(folder.toString(), Flaw.damaged(name, 0, flaw));
             }
-            SegmentErasure erasure = new SegmentErasure(folder, header, following, secrets, eraser);
-            if (erasure.go(file, null)) {
-                erasure.replace(file, readers);
+            erasure = new SegmentErasure(folder, header, following, secrets, eraser);
+            if (!erasure.go(file, null)) {
+                return;
             }
         }
+        erasure.replace(readers);
     }
 
     static void deleteTemporary(Folder folder) throws IOException {
@@ -70,10 +72,12 @@ final class SegmentErasure {
         }
     }
 
-    private void replace(DataFile file, @Nullable FolderAccess readers) throws IOException {
+    private void replace(@Nullable FolderAccess readers) throws IOException {
         deleteTemporary(folder);
         out = ByteBuffer.allocate((int) Math.min(CHUNK, header.extent()));
-        try (DataFile made = folder.create(TEMPORARY)) {
+        // Both files are closed before the rename, because Windows cannot replace an open file.
+        try (DataFile file = folder.open(header.file());
+                DataFile made = folder.create(TEMPORARY)) {
             made.write(0, header.bytes());
             written = FileHeader.BYTES;
             boolean unused = go(file, made);

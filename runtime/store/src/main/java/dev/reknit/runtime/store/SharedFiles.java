@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.internal.FileOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -55,7 +56,7 @@ public final class SharedFiles {
     /** Returns the contents of a file, or null if it does not exist. */
     public static byte @Nullable [] read(Path file) throws IOException {
         try {
-            return Files.readAllBytes(file);
+            return FileOperations.retryWhileInUse(file, () -> Files.readAllBytes(file));
         } catch (NoSuchFileException none) {
             return null;
         }
