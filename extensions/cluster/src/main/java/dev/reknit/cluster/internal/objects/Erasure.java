@@ -19,6 +19,7 @@ import dev.reknit.cluster.internal.rpc.PeerService;
 import dev.reknit.cluster.internal.rpc.Request;
 import dev.reknit.cluster.internal.rpc.RequestException;
 import dev.reknit.cluster.internal.state.ReplicatedState;
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
@@ -143,7 +144,7 @@ public final class Erasure {
         LogFiles before = LogFiles.of(settings);
         snapshots.purge(next - 1);
         for (Map.Entry<Path, Long> each : before.snapshots().entrySet()) {
-            if (each.getValue() < index && snapshots.index() >= index && Files.deleteIfExists(each.getKey())) {
+            if (each.getValue() < index && snapshots.index() >= index && FileOperations.deleteIfExists(each.getKey())) {
                 MemberFolder.fsyncFolderOf(each.getKey());
             }
         }

@@ -4,6 +4,8 @@ import dev.reknit.cluster.internal.config.ClusterSettings;
 import dev.reknit.cluster.internal.protocol.Peer;
 import dev.reknit.cluster.internal.protocol.Report;
 import dev.reknit.cluster.internal.protocol.Wire;
+import dev.reknit.runtime.internal.FileOperations;
+import dev.reknit.runtime.store.SharedFiles;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.FileOutputStream;
@@ -13,7 +15,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import org.apache.ratis.util.FileUtils;
@@ -102,7 +103,7 @@ public final class MemberFolder implements AutoCloseable {
 
     /** Records the generation of a log that is about to be created. */
     void join(long generation) throws IOException {
-        Files.deleteIfExists(folder.resolve(FENCED));
+        FileOperations.deleteIfExists(folder.resolve(FENCED));
         write(GENERATION, Long.toString(generation));
     }
 
@@ -147,7 +148,7 @@ public final class MemberFolder implements AutoCloseable {
         Path aside = folder.resolveSibling(folder.getFileName() + ".aside");
         if (hasLog()) {
             FileUtils.deleteFully(aside);
-            Files.move(log, aside);
+            FileOperations.retryWhileInUse(aside, () -> Files.move(log, aside));
         }
         return aside;
     }
@@ -161,18 +162,16 @@ public final class MemberFolder implements AutoCloseable {
             to.flush();
             bytes.getFD().sync();
         } catch (IOException | RuntimeException failure) {
-            Files.deleteIfExists(unfinished); // The partial file may have used up the free space.
+            FileOperations.deleteIfExists(unfinished); // The partial file may have used up the free space.
             throw failure;
         }
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        FileOperations.rename(unfinished, file);
         fsyncFolderOf(file);
     }
 
     /** Fsyncs the folder that contains a file. */
     public static void fsyncFolderOf(Path file) throws IOException {
-        try (FileChannel parent = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-            parent.force(true);
-        }
+        SharedFiles.sync(file.toAbsolutePath().resolveSibling(""));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.reknit.cluster.internal.raft;
 
+import dev.reknit.runtime.internal.FileOperations;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,7 @@ final class RaftMetadata {
             MemberFolder.replace(termFile, to -> content.store(to, ""));
         }
         for (String each : saved) { // A saved term is stale once the server runs.
-            Files.delete(log.resolve(each));
+            FileOperations.delete(log.resolve(each));
             MemberFolder.fsyncFolderOf(log.resolve(each));
         }
     }
