@@ -10,6 +10,9 @@ import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +58,7 @@ final class BackupChoice {
 
     /** Returns the backups of the chosen source, oldest first. Those of replaced stores have to be asked for. */
     List<Backup> candidates(BackupRepository backups) {
-        List<BackupRepository.Details> found = backups.details().stream()
-                .filter(this::isOfSource)
+        List<BackupRepository.Details> found = ofSource(backups.details()).stream()
                 .filter(each -> isWanted(each.backup()))
                 .toList();
         if (!isExplicit() && found.stream().anyMatch(each -> !each.backup().isOfReplacedStore())) {
@@ -153,15 +155,36 @@ final class BackupChoice {
         return wanted == null || wanted.equals(wanted.matches("\\d+") ? "" + backup.number() : backup.name());
     }
 
-    private boolean isOfSource(BackupRepository.Details backup) {
+    /** Backups record real paths, so the links in a path are resolved if it matches no source as it is written. */
+    private List<BackupRepository.Details> ofSource(List<BackupRepository.Details> all) {
         if (source == null) {
-            return !backup.isNested();
+            return all.stream().filter(each -> !each.isNested()).toList();
         }
-        String name = source.replaceFirst("(?<=.)/$", "");
+        String written = source.replaceFirst("(?<=.)/$", "");
+        String name = all.stream().anyMatch(each -> isOfSource(each, written)) ? written : real(written);
+        return all.stream().filter(each -> isOfSource(each, name)).toList();
+    }
+
+    /** Resolves the links in the part of a path that still exists. */
+    private static String real(String source) {
+        try {
+            Path path = Locations.path(source).toAbsolutePath();
+            for (Path part = path; part != null; part = part.getParent()) {
+                if (Files.exists(part)) {
+                    return part.toRealPath().resolve(part.relativize(path)).toString();
+                }
+            }
+            return source;
+        } catch (IOException | LocationException e) {
+            return source;
+        }
+    }
+
+    private static boolean isOfSource(BackupRepository.Details backup, String name) {
         return (!backup.isNested() && (name.equals(backup.sourceId()) || name.equals(backup.host())))
                 || Stream.of(backup.path(), backup.path() + "#" + backup.sourceId())
                         .anyMatch(each -> each.equals(name)
-                                || each.endsWith(File.separator + name)
+                                || new File(each).getPath().endsWith(File.separator + new File(name).getPath())
                                 || each.equals(absolute(name)));
     }
 

@@ -1,6 +1,7 @@
 package dev.reknit.cli.command;
 
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.SharedFiles;
@@ -44,7 +45,7 @@ final class KnownRepositories {
         try {
             if (file.isAbsolute() && !id.equals(id())) {
                 SharedFiles.createFolder(file.resolveSibling(""));
-                Files.deleteIfExists(file);
+                FileOperations.deleteIfExists(file);
                 SharedFiles.create(file, id.getBytes(StandardCharsets.UTF_8));
             }
             return file.isAbsolute();

@@ -7,19 +7,19 @@ import dev.reknit.cli.location.KeyArguments;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.MemberContents;
+import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreProvider;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -158,10 +158,8 @@ public final class RecoverCommand implements Callable<Integer> {
             contents.objects().forEach((object, saved) -> ReplicaCheckpoints.write(object, saved, store));
         }
         try {
-            Files.move(partial, to, StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel parent = FileChannel.open(Objects.requireNonNull(to.getParent()))) {
-                parent.force(true);
-            }
+            FileOperations.rename(partial, to);
+            SharedFiles.sync(Objects.requireNonNull(to.getParent()));
         } catch (IOException failure) {
             throw new CannotException("The store is complete, but renaming " + partial + " to " + to + " failed ("
                     + failure + "). Move its files there.");

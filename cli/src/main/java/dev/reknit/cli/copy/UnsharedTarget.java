@@ -2,6 +2,7 @@ package dev.reknit.cli.copy;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.StorePlace;
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.StoreLayout;
@@ -102,8 +103,8 @@ final class UnsharedTarget implements AutoCloseable {
             isEmpty = folder.list().isEmpty();
         }
         if (isEmpty && created != null) {
-            Files.deleteIfExists(created.resolve(StoreLayout.LOCK));
-            Files.deleteIfExists(created);
+            FileOperations.deleteIfExists(created.resolve(StoreLayout.LOCK));
+            FileOperations.deleteIfExists(created);
         }
     }
 }

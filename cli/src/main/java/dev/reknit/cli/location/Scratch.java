@@ -1,5 +1,6 @@
 package dev.reknit.cli.location;
 
+import dev.reknit.runtime.internal.FileOperations;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ public final class Scratch {
 
             @Override
             public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) throws IOException {
-                Files.delete(path);
+                FileOperations.delete(path);
                 return FileVisitResult.CONTINUE;
             }
 
@@ -50,7 +51,7 @@ public final class Scratch {
                 if (failure != null) {
                     throw failure;
                 }
-                Files.delete(path);
+                FileOperations.delete(path);
                 return FileVisitResult.CONTINUE;
             }
         });

@@ -1,6 +1,7 @@
 package dev.reknit.cli.text;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.view.Json;
 import java.lang.Character.UnicodeScript;
 import java.util.EnumSet;
@@ -44,7 +45,7 @@ public final class Texts {
 
     /** Quotes text as a shell argument, if necessary. */
     public static String argument(String text) {
-        return text.matches("[\\w./:@%+=,-]+") ? text : "'" + plain(text).replace("'", "'\\''") + "'";
+        return OperatingSystem.shellArgument(plain(text));
     }
 
     /** Truncates text to a number of terminal columns, and appends an ellipsis if it was longer. */
