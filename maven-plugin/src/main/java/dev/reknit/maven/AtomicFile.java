@@ -1,5 +1,6 @@
 package dev.reknit.maven;
 
+import dev.reknit.runtime.internal.FileOperations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -34,7 +35,7 @@ final class AtomicFile {
             }
             replace(part, file);
         } finally {
-            Files.deleteIfExists(part);
+            FileOperations.deleteIfExists(part);
         }
     }
 
@@ -47,7 +48,7 @@ final class AtomicFile {
 
     private static void replace(Path part, Path file) throws IOException {
         try {
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(part, file);
         } catch (AtomicMoveNotSupportedException unsupported) {
             Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
         }

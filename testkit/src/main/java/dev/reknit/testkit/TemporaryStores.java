@@ -1,6 +1,7 @@
 package dev.reknit.testkit;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.Stores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +37,7 @@ final class TemporaryStores implements AutoCloseable {
         for (Path folder : folders.values()) {
             try (Stream<Path> files = Files.walk(folder)) {
                 for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(each);
+                    FileOperations.delete(each);
                 }
             } catch (IOException failure) {
                 throw new UncheckedIOException("Cannot delete the temporary store " + folder, failure);
