@@ -22,6 +22,9 @@ import picocli.CommandLine.Spec;
 public final class DistributedFileStore implements Callable<Integer> {
     private static final int FILES_A_STEP = 20;
 
+    /** Windows has no signal that pauses a process. */
+    private static final boolean CAN_PAUSE = !System.getProperty("os.name").startsWith("Windows");
+
     @Spec
     private CommandSpec spec;
 
@@ -69,7 +72,7 @@ public final class DistributedFileStore implements Callable<Integer> {
         try {
             for (int round = 1; round <= rounds; round++) {
                 clients.await(FILES_A_STEP);
-                harmLeader(round % 2 == 1, members, clients);
+                harmLeader(round % 2 == 1 || !CAN_PAUSE, members, clients);
             }
             members.killAll();
         } finally {
