@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups that are deleted from the command line. The first has a file that the second has not. */
@@ -91,7 +92,9 @@ class ForgetTest {
     @Test
     void encryptedBackup_needsItsKey() throws IOException {
         Path keys = Files.writeString(above.resolve("keys"), "first = " + "A".repeat(43) + "=");
-        Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+        if (!OS.WINDOWS.isCurrentOs()) {
+            Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+        }
         Path secret = above.resolve("secret");
         Shelf.run("backup", data, "--to", secret, "--key-file", keys);
         assertThat(Shelf.run("forget", secret, 1).err()).contains("encrypted with key 'first'", "--key-file FILE");

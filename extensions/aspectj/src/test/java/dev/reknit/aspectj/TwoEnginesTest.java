@@ -11,6 +11,7 @@ import dev.reknit.weaver.model.ClassIndex;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -166,11 +167,11 @@ class TwoEnginesTest {
     private List<String> compiledWithWarnings() throws IOException {
         Path from = Files.createDirectories(directory.resolve("in"));
         Files.move(file, from.resolve("Tried.class"));
-        Path aspects = Path.of(ReknitAspect.class
+        Path aspects = Path.of(URI.create(ReknitAspect.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
-                .getPath());
+                .toString()));
         String[] arguments = {
             "-17",
             "-proc:none",

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.lang.annotation.Inherited;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,12 +36,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MatchingTest {
     private static final ClassIndex INDEX = ClassIndex.of(MatchingTest.class.getClassLoader());
-    private static final Path ASSERTJ = Path.of(assertThat("")
+    private static final Path ASSERTJ = Path.of(URI.create(assertThat("")
             .getClass()
             .getProtectionDomain()
             .getCodeSource()
             .getLocation()
-            .getPath());
+            .toString()));
 
     @Retention(RetentionPolicy.RUNTIME)
     @interface Mark {}

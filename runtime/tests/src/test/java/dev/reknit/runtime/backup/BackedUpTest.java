@@ -22,12 +22,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that methods change, and that are put back when these fail. */
 @Timeout(120)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Needs symbolic links and POSIX permissions")
 class BackedUpTest {
     private static final String ROOT = "target/backed-up";
     private static final String REPORTS = ROOT + "/reports";
