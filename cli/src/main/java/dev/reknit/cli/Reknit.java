@@ -38,6 +38,7 @@ import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.exit.FailureText;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.internal.ReleaseName;
 import dev.reknit.runtime.store.FileOwners;
 import java.io.IOException;
@@ -192,6 +193,10 @@ public final class Reknit {
                 .values()
                 .forEach(each -> each.getCommandSpec().usageMessage().hidden(false));
         Help.addTo(line);
+        if (OperatingSystem.IS_WINDOWS && System.console() == null) {
+            // If TERM is set, as in Git Bash, picocli would write colours even to files and pipes.
+            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+        }
         return line;
     }
 

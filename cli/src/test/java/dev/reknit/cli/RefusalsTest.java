@@ -17,7 +17,8 @@ class RefusalsTest {
     @Test
     void withJson_errorsAreJson(@TempDir Path folder) {
         assertThat(Shelf.run("show", folder, "--json").err())
-                .isEqualTo("{\"error\":\"" + folder.toString().replace("\\", "\\\\") + " is not a store: it is empty.\",\"code\":3}\n");
+                .isEqualTo("{\"error\":\"" + folder.toString().replace("\\", "\\\\")
+                        + " is not a store: it is empty.\",\"code\":3}\n");
         assertThat(Shelf.run("list", "--json").err())
                 .isEqualTo("{\"error\":\"Missing required parameter: 'FOLDER'\",\"code\":2}\n");
     }
@@ -53,6 +54,7 @@ class RefusalsTest {
         assertThat(Texts.cut("abcdef", 4)).isEqualTo("abc…");
         assertThat(Texts.plain("a\u001b[2J")).isEqualTo("a\\u001b[2J");
         assertThat(Texts.quoted("\ud83c\udf75\ud83c")).isEqualTo("\"\ud83c\udf75\\ud83c\"");
-        assertThat(Texts.argument("it's here")).isEqualTo(OS.WINDOWS.isCurrentOs() ? "\"it's here\"" : "'it'\\''s here'");
+        assertThat(Texts.argument("it's here"))
+                .isEqualTo(OS.WINDOWS.isCurrentOs() ? "\"it's here\"" : "'it'\\''s here'");
     }
 }

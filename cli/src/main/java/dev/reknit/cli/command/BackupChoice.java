@@ -160,7 +160,7 @@ final class BackupChoice {
         if (source == null) {
             return all.stream().filter(each -> !each.isNested()).toList();
         }
-        String written = source.replaceFirst("(?<=.)/$", "");
+        String written = source.replaceFirst("(?<=.)[/\\" + File.separator + "]$", "");
         String name = all.stream().anyMatch(each -> isOfSource(each, written)) ? written : real(written);
         return all.stream().filter(each -> isOfSource(each, name)).toList();
     }
@@ -184,8 +184,12 @@ final class BackupChoice {
         return (!backup.isNested() && (name.equals(backup.sourceId()) || name.equals(backup.host())))
                 || Stream.of(backup.path(), backup.path() + "#" + backup.sourceId())
                         .anyMatch(each -> each.equals(name)
-                                || new File(each).getPath().endsWith(File.separator + new File(name).getPath())
+                                || withSlashes(each).endsWith("/" + withSlashes(name))
                                 || each.equals(absolute(name)));
+    }
+
+    private static String withSlashes(String path) {
+        return path.replace(File.separatorChar, '/');
     }
 
     /**

@@ -15,6 +15,7 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.SystemTime;
@@ -112,7 +113,8 @@ public final class BackupCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Retention retention = retention();
         try {
-            excluded.forEach(each -> FileSystems.getDefault().getPathMatcher("glob:" + each));
+            excluded.forEach(
+                    each -> FileSystems.getDefault().getPathMatcher("glob:" + OperatingSystem.portableGlob(each)));
         } catch (PatternSyntaxException e) {
             throw new ParameterException(spec.commandLine(), "--exclude " + e.getPattern() + ": " + e.getDescription());
         }

@@ -10,6 +10,7 @@ import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.internal.Redaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
         }
         for (String each : annotation.exclude()) {
             try {
-                var unused = Exclusions.matching(List.of(Exclusions.withSlashes(each)));
+                var unused = Exclusions.matching(List.of(OperatingSystem.portableGlob(each)));
             } catch (PatternSyntaxException e) {
                 Violation.refuseAny(
                         List.of(new Violation("exclude", '"' + each + '"', "a glob pattern such as *.tmp")),

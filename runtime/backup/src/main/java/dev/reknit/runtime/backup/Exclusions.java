@@ -5,7 +5,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.LinkedHashSet;
@@ -34,7 +33,7 @@ final class Exclusions {
     static List<String> from(Path root, List<String> patterns) {
         Set<String> all = new LinkedHashSet<>();
         for (String each : patterns) {
-            String pattern = withSlashes(each).replaceFirst("/$", "");
+            String pattern = OperatingSystem.portableGlob(each).replaceFirst("/$", "");
             String plain = pattern.replaceFirst("^\\./", "");
             all.add(plain.equals(pattern) ? pattern : "/" + plain);
             // This variant is recorded as a separate pattern, so that the patterns in existing backups keep their
@@ -50,18 +49,10 @@ final class Exclusions {
         return List.copyOf(all);
     }
 
-    /**
-     * On Windows, replaces the backslashes that separate names. A backslash still escapes the special characters that
-     * a name can contain there. In a recorded pattern, it is an escape on every system.
-     */
-    static String withSlashes(String pattern) {
-        return OperatingSystem.IS_WINDOWS ? pattern.replaceAll("\\\\(?![\\[\\]{},])", "/") : pattern;
-    }
-
     /** Returns the part of a pattern that follows a path to the source folder; null if it begins with no such path. */
     private static @Nullable String within(Path root, String pattern) {
         String folder = root.toString().replace(File.separatorChar, '/') + "/";
-        String absolute = pattern.startsWith("/") || new File(pattern).isAbsolute()
+        String absolute = pattern.startsWith("/") || (OperatingSystem.IS_WINDOWS && pattern.matches("[A-Za-z]:/.*"))
                 ? pattern
                 : Path.of("").toAbsolutePath().toString().replace(File.separatorChar, '/') + "/" + pattern;
         if (absolute.startsWith(folder)) {
@@ -70,10 +61,10 @@ final class Exclusions {
         // The path may lead through a link, or differ in case.
         for (int slash = absolute.indexOf('/', 1); slash > 0; slash = absolute.indexOf('/', slash + 1)) {
             try {
-                if (Files.isSameFile(Path.of(absolute.substring(0, slash + 1)), root)) {
+                if (Files.isSameFile(FileNames.path(absolute.substring(0, slash + 1)), root)) {
                     return absolute.substring(slash + 1);
                 }
-            } catch (IOException | InvalidPathException noFolder) {
+            } catch (IOException | IllegalArgumentException noFolder) {
                 // A longer prefix may still be valid, as in //server/share.
             }
         }

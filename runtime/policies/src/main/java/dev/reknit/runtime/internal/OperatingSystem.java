@@ -9,6 +9,14 @@ public final class OperatingSystem {
 
     private OperatingSystem() {}
 
+    /**
+     * On Windows, replaces the backslashes that separate names. A backslash still escapes the special characters that
+     * a name can contain there. In a recorded pattern, it is an escape on every system.
+     */
+    public static String portableGlob(String pattern) {
+        return IS_WINDOWS ? pattern.replaceAll("\\\\(?![\\[\\]{},])", "/") : pattern;
+    }
+
     /** Quotes an argument of a command that is suggested to the user, if the system's shell requires it. */
     public static String shellArgument(String text) {
         if (IS_WINDOWS) {

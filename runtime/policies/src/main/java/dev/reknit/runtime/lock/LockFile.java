@@ -90,7 +90,11 @@ final class LockFile implements AutoCloseable {
     static Content peek(Path path) throws IOException {
         synchronized (OPEN) {
             try {
-                return Content.of(OPEN.contains(path) ? "" : FileOperations.retryWhileInUse(path, () -> Files.readString(path, StandardCharsets.ISO_8859_1)));
+                return Content.of(
+                        OPEN.contains(path)
+                                ? ""
+                                : FileOperations.retryWhileInUse(
+                                        path, () -> Files.readString(path, StandardCharsets.ISO_8859_1)));
             } catch (NoSuchFileException deleted) {
                 return Content.of("");
             }

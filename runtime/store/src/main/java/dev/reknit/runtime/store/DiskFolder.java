@@ -131,8 +131,7 @@ public final class DiskFolder implements Folder {
     public void rename(String from, String to) throws IOException {
         IoThread.run(() -> {
             lock.checkHeld();
-            FileOperations.rename(path.resolve(from),
-                    path.resolve(to));
+            FileOperations.rename(path.resolve(from), path.resolve(to));
         });
     }
 
