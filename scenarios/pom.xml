@@ -26,6 +26,7 @@
         <module>manual</module>
         <module>maven</module>
         <module>migration</module>
+        <module>platforms</module>
         <module>programs</module>
         <module>releases</module>
         <module>remote</module>

@@ -65,6 +65,39 @@ jobs:
           name: test-reports-${{ matrix.part }}
           path: "**/target/surefire-reports"
 
+  platforms:
+    name: ${{ matrix.os }}
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2022, macos-15]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Install Reknit
+        run: mvn -B -ntp install -Dquick
+      - name: Test stores, backups, shipping and the command line
+        run: mvn -B -ntp -fae verify -pl scenarios/launcher,runtime/store,runtime/backup,runtime/shipping,cli
+      - name: Test whole programs
+        run: mvn -B -ntp verify -Prest -pl scenarios/launcher,scenarios/platforms
+      - name: Run the demo
+        run: ./demo
+      - name: Keep the test reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports-${{ matrix.os }}
+          path: "**/target/surefire-reports"
+
   site:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
