@@ -1,11 +1,9 @@
 package dev.reknit.runtime;
 
 import dev.reknit.AllInstancesFailedException;
-import dev.reknit.BulkheadException;
-import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.OutcomeUnknownException;
-import dev.reknit.RateLimitException;
+import dev.reknit.runtime.repeat.LateRejections;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -84,9 +82,7 @@ final class Causes {
         if (!(failure instanceof FaultToleranceException)) {
             return failsToConnect(failure);
         }
-        return failure instanceof CircuitBreakerOpenException
-                || failure instanceof BulkheadException
-                || failure instanceof RateLimitException;
+        return FailureMatcher.isRejection(failure) && !LateRejections.contains(failure);
     }
 
     /** Returns whether an exception, regardless of its causes, is a failure to open a connection. */

@@ -1,6 +1,10 @@
 package dev.reknit.runtime;
 
+import dev.reknit.BulkheadException;
+import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.FaultToleranceException;
+import dev.reknit.RateLimitException;
+import dev.reknit.runtime.internal.Internal;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -63,6 +67,14 @@ public final class FailureMatcher {
      */
     public static boolean isCausedByPolicy(Throwable failure) {
         return isCausedBy(failure, FaultToleranceException.class);
+    }
+
+    /** Returns whether an exception, regardless of its causes, is a rejection by a rate limit, bulkhead or breaker. */
+    @Internal
+    public static boolean isRejection(Throwable failure) {
+        return failure instanceof RateLimitException
+                || failure instanceof BulkheadException
+                || failure instanceof CircuitBreakerOpenException;
     }
 
     /** Returns whether a failure, or one of its causes, passes a test. */

@@ -206,6 +206,10 @@ final class LayerChain {
 
     /** Passes the outcome outward, starting at the current layer. */
     Step settle() {
+        Throwable failure = run.failure();
+        if (failure != null && !rejected && FailureMatcher.isCausedByPolicy(failure)) {
+            notifyAdmissions(failure);
+        }
         while (at >= 0) {
             Throwable before = run.failure();
             entered = at - 1;
@@ -234,6 +238,14 @@ final class LayerChain {
         }
         run.end();
         return Step.DONE;
+    }
+
+    private void notifyAdmissions(Throwable failure) {
+        for (Layer each : layers) {
+            if (each instanceof AdmittedAttempt.Source source) {
+                Causes.reachable(failure).forEach(source::failedBy);
+            }
+        }
     }
 
     /**

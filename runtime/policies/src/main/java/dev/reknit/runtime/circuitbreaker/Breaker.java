@@ -133,8 +133,8 @@ public final class Breaker implements Viewed {
     }
 
     /** Returns whether an interrupt leaves a trial without an outcome. */
-    boolean excusesInterrupt(long ticket) {
-        return phase instanceof HalfOpen at && at.excusesInterrupt(Ticket.trialOf(ticket));
+    boolean excusesInterrupt(long ticket, Clock clock) {
+        return phase instanceof HalfOpen at && at.excusesInterrupt(Ticket.trialOf(ticket), clock.nanoTime());
     }
 
     /** Returns whether the success of an inner call has been recorded for a running trial. */

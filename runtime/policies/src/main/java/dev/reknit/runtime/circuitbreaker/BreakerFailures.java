@@ -1,10 +1,7 @@
 package dev.reknit.runtime.circuitbreaker;
 
 import dev.reknit.AllInstancesFailedException;
-import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
-import dev.reknit.CircuitBreakerOpenException;
-import dev.reknit.RateLimitException;
 import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Guarded;
@@ -79,18 +76,12 @@ final class BreakerFailures {
             return !all.failures().isEmpty() && all.failures().stream().allMatch(each -> isLocal(run, each.failure()));
         }
         return !FailureMatcher.isCausedBy(failure, AllInstancesFailedException.class)
-                && (FailureMatcher.hasCause(failure, each -> isRejection(each) && !isCounted(each))
+                && (FailureMatcher.hasCause(failure, each -> FailureMatcher.isRejection(each) && !isCounted(each))
                         || run.classification().isNeutral(run.self(), null, failure));
     }
 
     /** Returns whether a failure counts although its attempt has not reached the callee. */
     private boolean isCounted(Throwable failure) {
-        return lists.lists(failure.getClass()) || (countsRejections && isRejection(failure));
-    }
-
-    private static boolean isRejection(Throwable failure) {
-        return failure instanceof RateLimitException
-                || failure instanceof BulkheadException
-                || failure instanceof CircuitBreakerOpenException;
+        return lists.lists(failure.getClass()) || (countsRejections && FailureMatcher.isRejection(failure));
     }
 }

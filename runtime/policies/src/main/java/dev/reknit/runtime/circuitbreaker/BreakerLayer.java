@@ -1,11 +1,13 @@
 package dev.reknit.runtime.circuitbreaker;
 
+import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.circuitbreaker.NestedCounting.Ending;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
+import dev.reknit.runtime.repeat.LateRejections;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,14 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
     @Override
     public @Nullable AdmittedAttempt admitted() {
         return admitted;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Breakers of classes in different packages may have equal names.
+    public void failedBy(Throwable cause) {
+        if (isIn() && cause instanceof CircuitBreakerOpenException open && open.breaker() == breaker.name()) {
+            LateRejections.add(open);
+        }
     }
 
     @Override

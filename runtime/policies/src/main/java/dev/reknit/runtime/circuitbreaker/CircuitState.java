@@ -239,6 +239,9 @@ abstract sealed class CircuitState {
 
     /** Admits a limited number of trial calls, whose outcomes decide whether the breaker closes. */
     static final class HalfOpen extends CircuitState {
+        /** A caller interrupts a trial at once if a parallel call is rejected, and later if its time limit expires. */
+        private static final long PROMPT_INTERRUPT_NANOS = 100_000_000;
+
         private final int failedTrials;
         private final Outcomes outcomes;
         private final List<Trial> trials;
@@ -375,12 +378,12 @@ abstract sealed class CircuitState {
         }
 
         /**
-         * Returns whether a rejection may have made the caller interrupt a trial. The rejections of other breakers are
-         * unknown here, so they are assumed after a whole window of failed trials.
+         * Returns whether a rejection may have made the caller interrupt a trial. Later rejections, and those of other
+         * breakers, cannot be distinguished from a time limit, so they are assumed after a whole window of failed trials.
          */
-        boolean excusesInterrupt(long ticket) {
+        boolean excusesInterrupt(long ticket, long now) {
             return failedTrials >= settings.minimumCalls()
-                    || trials.stream().anyMatch(each -> each.ticket == ticket && each.contended);
+                    || trials.stream().anyMatch(each -> each.ticket == ticket && each.contended && now - each.began < PROMPT_INTERRUPT_NANOS);
         }
 
         void noteInnerSuccess(long ticket) {

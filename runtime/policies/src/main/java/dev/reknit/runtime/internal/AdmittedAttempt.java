@@ -36,6 +36,9 @@ public final class AdmittedAttempt {
         /** Returns the running attempt; null if the layer has not admitted one itself. */
         @Nullable
         AdmittedAttempt admitted();
+
+        /** Receives each exception within a failure that a policy has caused, before any layer classifies it. */
+        default void failedBy(Throwable cause) {}
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.reknit.runtime.retry;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
+import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Suppressed;
@@ -11,8 +12,8 @@ import dev.reknit.runtime.event.Event.CallRecovered;
 import dev.reknit.runtime.event.Event.GaveUp;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.metrics.RetryMeters.End;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,8 @@ final class RetryLayer implements Layer {
     /** The failure of the latest earlier attempt. Earlier failures are added to the final failure as suppressed ones. */
     private @Nullable Throwable previous;
 
-    /** The most recent failures before {@link #previous}, oldest first; null until there is one. */
-    private @Nullable Deque<Throwable> earlier;
+    /** The retained failures before {@link #previous}, oldest first; null until there is one. */
+    private @Nullable List<Throwable> earlier;
 
     RetryLayer(RetryPolicy policy, Run run, long ticket) {
         this.policy = policy;
@@ -215,14 +216,24 @@ final class RetryLayer implements Layer {
             return;
         }
         if (previous != null) {
-            earlier = earlier == null ? new ArrayDeque<>(Suppressed.LIMIT) : earlier;
-            if (earlier.size() == Suppressed.LIMIT - 1) {
-                earlier.removeFirst();
+            earlier = earlier == null ? new ArrayList<>(Suppressed.LIMIT) : earlier;
+            earlier.add(previous);
+            if (earlier.size() == Suppressed.LIMIT) {
+                earlier.remove(leastInformative(earlier));
             }
-            earlier.addLast(previous);
         }
         previous = failure;
         run.trackResultsOf(failure);
+    }
+
+    /** Returns the index of the oldest rejection, which does not say what went wrong, or else of the oldest failure. */
+    private static int leastInformative(List<Throwable> failures) {
+        for (int i = 0; i < failures.size(); i++) {
+            if (FailureMatcher.hasCause(failures.get(i), FailureMatcher::isRejection)) {
+                return i;
+            }
+        }
+        return 0;
     }
 
     private void attachEarlier() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
@@ -19,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,7 +38,9 @@ class GeneratedCallersTest {
     enum Property {
         DEAD_DEPENDENCY_GETS_FEW_REQUESTS,
         RARE_FAILURES_CAUSE_NO_REJECTION,
-        CALLS_SUCCEED_AFTER_RECOVERY
+        CALLS_SUCCEED_AFTER_RECOVERY,
+        NON_IDEMPOTENT_EFFECT_HAPPENS_AT_MOST_ONCE,
+        HUNG_DEPENDENCY_DELAYS_FEW_CALLERS_WITH_A_TIME_LIMIT
     }
 
     private enum Shape {
@@ -59,7 +63,7 @@ class GeneratedCallersTest {
     @EnumSource
     void anyCaller_hasTheProperty(Property property) {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-            Application application = new Application(seed);
+            Application application = new Application(seed, property);
             try (Environment.Binding ignored = application.environment.bind()) {
                 application.check(property);
             } catch (AssertionError failure) {
@@ -87,14 +91,20 @@ class GeneratedCallersTest {
         /** Whether a caller can succeed although its requests fail. */
         boolean absorbs;
 
+        /** Blocks a request until its caller's time limit; null while the dependency answers. */
+        @Nullable
+        Runnable hang;
+
+        int effects;
         int guards;
         int requests;
         int rejections;
         IntPredicate fails = any -> false;
 
-        Application(long seed) {
+        Application(long seed, Property property) {
             random = new Random(seed * 0x9E3779B97F4A7C15L);
-            asynchronous = random.nextBoolean();
+            // Only a blocking call is interrupted at its caller's time limit. A cancelled stage does not count.
+            asynchronous = random.nextBoolean() && property != Property.HUNG_DEPENDENCY_DELAYS_FEW_CALLERS_WITH_A_TIME_LIMIT;
             volume = 4 + random.nextInt(9);
             breaker = policy(CircuitBreaker.class)
                     .with(CircuitBreaker::name, "shared")
@@ -136,8 +146,66 @@ class GeneratedCallersTest {
                             .allSatisfy(each -> assertThat(each).isCompletedWithValue("ok"));
                     assertThat(rejections).isZero();
                 }
+                case NON_IDEMPOTENT_EFFECT_HAPPENS_AT_MOST_ONCE -> payDuringAnOutage(caller);
+                case HUNG_DEPENDENCY_DELAYS_FEW_CALLERS_WITH_A_TIME_LIMIT -> callWithATimeLimit(caller);
             }
             assertThat(time.failures()).isEmpty();
+        }
+
+        /** The effect precedes the generated calls. The retry is on the same method as the breaker, or around it. */
+        private void payDuringAnOutage(Caller caller) {
+            var retry = policy(Retry.class).with(Retry::delay, 2_000L * DELAY_SECONDS);
+            var once = policy(Idempotent.class).with(Idempotent::value, false);
+            Caller body = () -> {
+                effects++;
+                return caller.get();
+            };
+            Caller payment =
+                    switch (random.nextInt(3)) {
+                        case 0 -> guarded(guard(retry, once), body);
+                        case 1 -> guarded(Guard.of("outer", retry), guarded(guard(once), body));
+                        default -> guarded(Guard.of("outer", retry, once), guarded(guard(), body));
+                    };
+            fails = any -> true;
+            for (int i = 0; i < 2 * volume; i++) {
+                effects = 0;
+                CompletableFuture<String> call = payment.get();
+                time.advance(Duration.ofMinutes(5));
+                assertThat(call).isDone();
+                assertThat(effects).isOne();
+            }
+        }
+
+        /** Another caller arrives during each trial, whose own caller interrupts it after its time limit. */
+        private void callWithATimeLimit(Caller caller) {
+            Duration limit = Duration.ofMillis(100 + random.nextInt(3_000));
+            Caller other = guarded(guard(), () -> CompletableFuture.completedFuture("ok"));
+            fails = any -> true;
+            while (rejections == 0) {
+                callEverySecond(caller, 1);
+            }
+            hang = () -> {
+                for (int i = 0; i < 2; i++) {
+                    CompletableFuture.runAsync(
+                                    () -> {
+                                        try (Environment.Binding ignored = environment.bind()) {
+                                            var unused = other.get();
+                                        }
+                                    },
+                                    task -> new Thread(task).start())
+                            .join();
+                }
+                time.advance(limit);
+                Thread.currentThread().interrupt();
+            };
+            int delayed = 0;
+            Duration end = time.now().plusSeconds(3 * DELAY_SECONDS + 1);
+            while (time.now().compareTo(end) < 0) {
+                var unused = caller.get();
+                delayed += Thread.interrupted() ? 1 : 0;
+                time.advance(Duration.ofSeconds(1));
+            }
+            assertThat(delayed).as("one trial for each delay").isBetween(1, 3);
         }
 
         private List<CompletableFuture<String>> callEverySecond(Caller caller, int seconds) {
@@ -150,6 +218,9 @@ class GeneratedCallersTest {
         }
 
         private CompletableFuture<String> request() {
+            if (hang != null && !Thread.currentThread().isInterrupted()) {
+                hang.run();
+            }
             CompletableFuture<String> reply = new CompletableFuture<>();
             Runnable answer = fails.test(++requests)
                     ? () -> reply.completeExceptionally(new IOException("down"))

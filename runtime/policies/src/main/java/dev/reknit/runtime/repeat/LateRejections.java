@@ -1,0 +1,30 @@
+package dev.reknit.runtime.repeat;
+
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/**
+ * The rejections with which a circuit breaker has ended an attempt that it had admitted itself. A part of that attempt
+ * has run, so the rejection does not show that the call was not executed. This is recorded for the exception, because it
+ * also holds for the enclosing calls and pools, on any thread. Thread-safe.
+ */
+public final class LateRejections {
+    private static final Set<Throwable> ALL =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private static volatile boolean any;
+
+    private LateRejections() {}
+
+    /** Records a rejection, for as long as it is reachable. */
+    public static void add(Throwable rejection) {
+        ALL.add(rejection);
+        any = true;
+    }
+
+    /** Returns whether a rejection has been recorded. */
+    public static boolean contains(Throwable rejection) {
+        return any && ALL.contains(rejection);
+    }
+}
