@@ -1,11 +1,13 @@
 package dev.reknit.testkit;
 
+import dev.reknit.Hedge;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Injects faults into the attempts of one method. Every call takes the slow path, so that each attempt passes through
@@ -35,7 +37,17 @@ final class ChaosPolicy implements Policy {
         return new Layer() {
             @Override
             public Invoker within(Invoker attempt) {
-                return chaos.strike(faults, run.method(), attempt);
+                // The first draw is made on the caller's thread, so that the order of calls determines their faults.
+                Invoker first = chaos.strike(faults, run.method(), attempt);
+                if (first == attempt && run.method().annotation(Hedge.class) == null) {
+                    return attempt;
+                }
+                // A blocking hedge makes both of its attempts with one invoker.
+                AtomicBoolean used = new AtomicBoolean();
+                return (self, arguments) -> {
+                    Invoker own = used.getAndSet(true) ? chaos.strike(faults, run.method(), attempt) : first;
+                    return own.invoke(self, arguments);
+                };
             }
 
             @Override
