@@ -120,6 +120,7 @@
                         <include>dev.reknit.runtime.config.DefaultsTest</include>
                         <include>dev.reknit.runtime.durable</include>
                         <include>dev.reknit.runtime.jmx.Copied</include>
+                        <include>dev.reknit.runtime.redundancy.PoolOutageTest</include>
                         <include>dev.reknit.runtime.redundancy.PoolTestingTest</include>
                         <include>dev.reknit.runtime.retry.FailureCostTest</include>
                         <include>dev.reknit.runtime.scope</include>

@@ -15,9 +15,12 @@ import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.client.ReadsHttp;
 import dev.reknit.runtime.client.RequestMethods;
 import dev.reknit.runtime.config.SyntheticAnnotation;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.repeat.CallMarks;
 import dev.reknit.runtime.repeat.DoubtfulFailures;
 import dev.reknit.runtime.repeat.FirstAttempts.Effect;
@@ -535,6 +538,19 @@ public final class Classification {
             }
         }
         return false;
+    }
+
+    /**
+     * Logs that a failure is not in {@code retryOn}, unless it is in {@code abortOn}. Listeners are not notified, because
+     * no policy has acted.
+     */
+    @Internal
+    public void logUnlisted(FailureMatcher lists, Throwable failure, Run run) {
+        List<Listener> log = run.environment().debugLog("retry");
+        if (!log.isEmpty() && !excludes(lists, failure)) {
+            Event event = RuntimeCode.FAILURE_NOT_RETRIED.with(run.method().site(), Redaction.describe(failure));
+            run.environment().deliver(log, event, null, run);
+        }
     }
 
     /** Returns the exceptions by which a failure can be selected, outermost first. */

@@ -728,10 +728,24 @@ public final class Environment {
                     .get(event.getClass())
                     .count();
         }
+        deliver(listeners(), event, failure, run);
+    }
+
+    /** Returns the listener of the application log if that has DEBUG enabled for a topic, and otherwise none. */
+    List<Listener> debugLog(String topic) {
+        for (Listener each : listeners()) {
+            if (each instanceof Slf4jListener log && log.isDebugEnabled(topic)) {
+                return List.of(log);
+            }
+        }
+        return List.of();
+    }
+
+    /** Notifies the given listeners. */
+    void deliver(List<Listener> all, Event event, @Nullable Throwable failure, @Nullable Run run) {
         ListenerFrame current = ListenerFrame.current();
         ListenerFrame cause = current != null || run == null ? current : run.causedBy();
         Occurrence occurrence = null;
-        List<Listener> all = listeners();
         for (int i = 0; i < all.size(); i++) {
             Listener each = all.get(i);
             if (ListenerFrame.contains(cause, each) || !wants(each, event.getClass())) {

@@ -5,6 +5,7 @@ import dev.reknit.Idempotent;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import java.lang.annotation.Annotation;
@@ -104,7 +105,13 @@ public final class PooledMethod implements Guarded {
      * @param failure of the member's attempt; null if that is still running
      */
     public static boolean permits(Run run, Repeat condition, Object member, @Nullable Throwable failure) {
-        return run.repeats().permits(condition, member, failure);
+        return permits(run, condition, member, "", failure);
+    }
+
+    /** Like {@link #permits(Run, Repeat, Object, Throwable)}, with the member's id for the log. */
+    @Internal
+    public static boolean permits(Run run, Repeat condition, Object member, String id, @Nullable Throwable failure) {
+        return run.repeats().permits(condition, member, id, failure);
     }
 
     /** Returns whether a method's work continues after the method has returned. */

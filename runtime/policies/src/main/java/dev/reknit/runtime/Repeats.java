@@ -5,6 +5,7 @@ import dev.reknit.TimeoutException;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.CallMarks;
 import dev.reknit.runtime.repeat.DoubtfulFailures;
@@ -115,9 +116,10 @@ final class Repeats {
      * Returns whether the call may be repeated, and logs the reason and the fix if it is not safe.
      *
      * @param callee the pool member that was called; null for a method
+     * @param instance the id of that member; empty for a method
      * @param outcome the exception or result of the last attempt; null if there is none
      */
-    boolean permits(Repeat condition, @Nullable Object callee, @Nullable Object outcome) {
+    boolean permits(Repeat condition, @Nullable Object callee, String instance, @Nullable Object outcome) {
         member = callee;
         if (condition == Repeat.NEVER) {
             return false;
@@ -125,9 +127,22 @@ final class Repeats {
         Objection objection = ownObjection(condition, callee, outcome);
         objection = objection != null ? objection : innerObjection(condition, outcome);
         if (objection != null) {
-            run.publish(RuntimeCode.REPEAT_WITHHELD.with(run.method().site(), objection.reason, objection.fix));
+            run.publish(RuntimeCode.REPEAT_WITHHELD.with(
+                    run.method().site(),
+                    objection.reason,
+                    objection.fix,
+                    run.method().name(),
+                    instance,
+                    describe(outcome)));
         }
         return objection == null;
+    }
+
+    private String describe(@Nullable Object outcome) {
+        if (outcome instanceof Throwable failure) {
+            return Redaction.describe(failure);
+        }
+        return outcome == null ? "none" : "the result " + classification.describeFailed(outcome);
     }
 
     private @Nullable Objection ownObjection(Repeat condition, @Nullable Object callee, @Nullable Object outcome) {

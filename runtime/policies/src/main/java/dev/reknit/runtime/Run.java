@@ -313,7 +313,7 @@ public final class Run {
      * does not.
      */
     public boolean permits(Repeat condition) {
-        return repeats.permits(condition, null, failure != null ? failure : value);
+        return repeats.permits(condition, null, "", failure != null ? failure : value);
     }
 
     Repeats repeats() {

@@ -191,7 +191,8 @@ final class BreakerPolicy implements Policy {
                 return Ending.SUCCESS;
             }
             if (isInterruptedByCaller(failure)
-                    && (failures.isNeutral(run) || (failures.isFailure(run) && breaker.excusesInterrupt(ticket, clock())))) {
+                    && (failures.isNeutral(run)
+                            || (failures.isFailure(run) && breaker.excusesInterrupt(ticket, clock())))) {
                 return Ending.CANCELLED;
             }
         }

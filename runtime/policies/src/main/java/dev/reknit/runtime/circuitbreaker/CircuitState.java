@@ -383,7 +383,10 @@ abstract sealed class CircuitState {
          */
         boolean excusesInterrupt(long ticket, long now) {
             return failedTrials >= settings.minimumCalls()
-                    || trials.stream().anyMatch(each -> each.ticket == ticket && each.contended && now - each.began < PROMPT_INTERRUPT_NANOS);
+                    || trials.stream()
+                            .anyMatch(each -> each.ticket == ticket
+                                    && each.contended
+                                    && now - each.began < PROMPT_INTERRUPT_NANOS);
         }
 
         void noteInnerSuccess(long ticket) {

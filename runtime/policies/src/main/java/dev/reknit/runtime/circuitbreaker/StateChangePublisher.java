@@ -4,6 +4,7 @@ import dev.reknit.BreakerState;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event.CircuitBreakerChanged;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.LoggedFailure;
 import dev.reknit.runtime.metrics.BreakerMeters;
 
 /** Publishes the transitions of a breaker as events, and counts those from closed to open. */
@@ -14,7 +15,9 @@ record StateChangePublisher(Environment environment, Site site, BreakerMeters me
             meters.opened();
         }
         if (environment.wants(CircuitBreakerChanged.class)) {
-            environment.publish(new CircuitBreakerChanged(site, breaker.name(), from, to, reason));
+            CircuitBreakerChanged event = new CircuitBreakerChanged(site, breaker.name(), from, to, reason);
+            new LoggedFailure(event, to == BreakerState.OPEN ? breaker.lastFailure() : null, false)
+                    .during(() -> environment.publish(event));
         }
     }
 }

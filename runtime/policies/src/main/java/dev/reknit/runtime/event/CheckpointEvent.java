@@ -81,7 +81,7 @@ public sealed interface CheckpointEvent extends Event {
         public void fields(Fields to) {
             to.put("object", object);
             to.put("store", store);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 
@@ -127,7 +127,7 @@ public sealed interface CheckpointEvent extends Event {
             to.put("store", store);
             to.put("snapshot", snapshot);
             to.put("damaged", damaged);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 }

@@ -61,6 +61,8 @@ public interface Condition extends EventCode {
             Object value = values[i];
             if (value instanceof Long || value instanceof Integer) {
                 named.put(names.get(i), ((Number) value).longValue());
+            } else if (value instanceof Throwable failure) {
+                named.put(names.get(i), LogFormat.failure(failure));
             } else {
                 named.put(names.get(i), LogFormat.oneLine(value));
             }

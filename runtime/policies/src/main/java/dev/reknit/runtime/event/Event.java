@@ -1,6 +1,7 @@
 package dev.reknit.runtime.event;
 
 import dev.reknit.BreakerState;
+import dev.reknit.runtime.internal.LoggedFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,7 +118,7 @@ public sealed interface Event
             to.put("method", site);
             to.put("attempt", attempt);
             to.put("tookMicros", tookNanos / 1_000);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 
@@ -153,7 +154,7 @@ public sealed interface Event
             to.put("attempt", attempt);
             to.put("maxAttempts", maxAttempts == 0 ? "unlimited" : maxAttempts);
             to.put("delayMs", delayNanos / 1_000_000);
-            to.put("failure", failure == null ? "result not accepted" : Fields.describe(failure));
+            to.put("failure", failure == null ? "result not accepted" : LogFormat.failure(failure));
             if (!status.isEmpty()) {
                 to.put("status", status);
             }
@@ -207,7 +208,7 @@ public sealed interface Event
             to.put("method", site);
             to.put("attempts", attempts);
             to.put("reason", reason);
-            to.put("failure", failure == null ? "result not accepted" : Fields.describe(failure));
+            to.put("failure", failure == null ? "result not accepted" : LogFormat.failure(failure));
             if (!status.isEmpty()) {
                 to.put("status", status);
             }
@@ -272,7 +273,7 @@ public sealed interface Event
         public void fields(Fields to) {
             to.put("method", site);
             to.put("fallback", fallback);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 
@@ -293,7 +294,7 @@ public sealed interface Event
         public void fields(Fields to) {
             to.put("method", site);
             to.put("objects", objects);
-            to.put("failure", failure == null ? "result not accepted" : Fields.describe(failure));
+            to.put("failure", failure == null ? "result not accepted" : LogFormat.failure(failure));
             if (!unrestored.isEmpty()) {
                 to.put("unrestored", unrestored);
             }
@@ -365,7 +366,7 @@ public sealed interface Event
             fields.put("method", method);
             fields.put("from", from);
             fields.put("to", to);
-            fields.put("failure", Fields.describe(failure));
+            fields.put("failure", LogFormat.failure(failure));
         }
     }
 
@@ -392,7 +393,7 @@ public sealed interface Event
             to.put("failures", failures);
             to.put("ejectionMs", ejectionNanos / 1_000_000);
             to.put("left", left);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 
@@ -508,7 +509,7 @@ public sealed interface Event
         @Override
         public void fields(Fields to) {
             to.put("method", site);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 
@@ -573,7 +574,7 @@ public sealed interface Event
         @Override
         public void fields(Fields to) {
             to.put("method", site);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 
@@ -656,6 +657,11 @@ public sealed interface Event
             fields.put("from", from);
             fields.put("to", to);
             fields.put("reason", reason);
+            // A further component would break record patterns.
+            String lastFailure = LoggedFailure.classOf(this);
+            if (lastFailure != null) {
+                fields.put("lastFailure", lastFailure);
+            }
         }
     }
 

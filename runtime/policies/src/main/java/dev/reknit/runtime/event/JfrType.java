@@ -172,7 +172,7 @@ final class JfrType {
                     name,
                     String.class,
                     component,
-                    failure -> failure == null ? null : Fields.describe((Throwable) failure));
+                    failure -> failure == null ? null : LogFormat.failure((Throwable) failure));
             add(name + "Class", Class.class, component, failure -> failure == null ? null : failure.getClass());
         } else if (type == long.class && name.endsWith(NANOS)) {
             String plain = name.substring(0, name.length() - NANOS.length());

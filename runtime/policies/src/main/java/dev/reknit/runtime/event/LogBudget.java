@@ -1,5 +1,8 @@
 package dev.reknit.runtime.event;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -14,11 +17,29 @@ import java.util.concurrent.atomic.AtomicLong;
 final class LogBudget {
     static final int BURST = 10;
     static final long REFILL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final int MAX_INSTANCES = 1_000;
 
     private static final long UNUSED = Long.MIN_VALUE;
 
     private final AtomicLong fullAt = new AtomicLong(UNUSED);
     private final AtomicLong suppressed = new AtomicLong();
+
+    @GuardedBy("this")
+    private final Map<String, LogBudget> ofInstances = new HashMap<>();
+
+    /**
+     * Like {@link #take(long)}, with a bucket for each instance of a pool. While {@link #MAX_INSTANCES} buckets are
+     * refilling, further instances share this one.
+     */
+    synchronized long take(String instance, long nanoTime) {
+        if (ofInstances.size() >= MAX_INSTANCES) {
+            ofInstances.values().removeIf(each -> each.fullAt.get() - nanoTime <= 0);
+        }
+        LogBudget own = ofInstances.size() < MAX_INSTANCES
+                ? ofInstances.computeIfAbsent(instance, any -> new LogBudget())
+                : ofInstances.getOrDefault(instance, this);
+        return own.take(nanoTime);
+    }
 
     /**
      * Takes a token for a log line. Returns the number of lines suppressed since the last written line, or -1 if this

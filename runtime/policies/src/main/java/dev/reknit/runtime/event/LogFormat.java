@@ -1,5 +1,6 @@
 package dev.reknit.runtime.event;
 
+import dev.reknit.runtime.internal.Redaction;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -50,6 +51,12 @@ final class LogFormat {
             }
         }
         return values;
+    }
+
+    /** Returns the text of a failure in an event, which ends with its root cause. */
+    static String failure(@Nullable Throwable failure) {
+        String text = Fields.describe(failure);
+        return failure == null || failure.getCause() == null ? text : text + Redaction.rootCause(failure);
     }
 
     static String oneLine(@Nullable Object value) {

@@ -52,7 +52,7 @@ public sealed interface PoolEvent extends Event {
         @Override
         public void fields(Fields to) {
             to.put("source", source);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 

@@ -137,7 +137,7 @@ public sealed interface RecoveryEvent extends Event {
             to.put("store", store);
             to.put("position", position);
             to.put("method", method);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 }

@@ -49,7 +49,14 @@ public enum RuntimeCode implements Condition {
             "HTTP status of a result cannot be read, it counts as a success",
             "at resultType",
             "add a Classifier or failIf for this type; for a Call, execute it in the method"),
-    REPEAT_WITHHELD("retry", WARN, "call not repeated, it may have been executed", "at reason fix", ""),
+    REPEAT_WITHHELD(
+            "retry", WARN, "call not repeated, it may have been executed", "at reason fix method instance failure", ""),
+    FAILURE_NOT_RETRIED(
+            "retry",
+            DEBUG,
+            "failure does not match retryOn",
+            "at failure",
+            "to retry it, add its class to retryOn, or set Classify.causes if a cause is listed"),
     RESULT_CLOSE_FAILED("plan", WARN, "discarded result could not be closed", "at resultType failure", ""),
     LOCK_STORE_OPENED("lock", INFO, "lock store opened", "location", ""),
     LOCK_FOLDER_TEMPORARY(
@@ -64,6 +71,10 @@ public enum RuntimeCode implements Condition {
     MEMBER_CREATION_FAILED(
             "redundancy", WARN, "pool member not created, retrying at the next refresh", "source instance failure", ""),
     MEMBER_CLOSE_FAILED("redundancy", WARN, "pool member could not be closed", "instance failure", ""),
+    INSTANCE_DEMOTED(
+            "redundancy", WARN, "instance keeps failing, but no more may be ejected", "at instance left failure", ""),
+    POOL_FAILED("redundancy", WARN, "pool fails as a whole", "at instances", ""),
+    POOL_RECOVERED("redundancy", INFO, "pool works again", "at instance", ""),
     POOL_ROUTING_CHANGED("redundancy", INFO, "pool routing changed by an operator", "at drained preferred", ""),
     INSTANCE_SYNCHRONIZED("redundancy", INFO, "instance state synchronized", "", ""),
     REPLICA_PROMOTED("redundancy", WARN, "standby promoted to primary", "", ""),

@@ -1,10 +1,12 @@
 package dev.reknit.runtime.event;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.LoggedFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +27,14 @@ import org.slf4j.helpers.SubstituteLogger;
  * @hidden Internal; not part of the API.
  */
 public final class Slf4jListener implements Listener {
+    /** The codes that are limited for each instance of a pool, so that the log names all that have failed or returned. */
+    private static final Set<String> INSTANCE_STATES =
+            Set.of("INSTANCE_EJECTED", "INSTANCE_DEMOTED", "INSTANCE_RETURNED", "INSTANCE_DOWN", "INSTANCE_UP");
+
+    /** The codes that are limited by their field {@code at}, since a notice has no {@link Site}. */
+    private static final Set<String> NOTICES_AT_A_SITE =
+            Set.of("INSTANCE_DEMOTED", "POOL_FAILED", "POOL_RECOVERED", "FAILURE_NOT_RETRIED");
+
     private final boolean knowsPairs = StructuredLine.isPossible();
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
 
@@ -56,6 +66,12 @@ public final class Slf4jListener implements Listener {
         return isEnabled(logger, event.severity()) || (dropsAll(logger) && ErrorStream.takes(event));
     }
 
+    /** Returns whether the logger of a topic has DEBUG enabled. */
+    @Internal
+    public boolean isDebugEnabled(String topic) {
+        return logger(topic).isDebugEnabled();
+    }
+
     @Override
     public void on(Event event) {
         Logger logger = logger(event.topic());
@@ -67,8 +83,16 @@ public final class Slf4jListener implements Listener {
         }
         long suppressed = 0;
         Site site = event.site();
+        String code = event.eventCode().name();
+        if (site == null && NOTICES_AT_A_SITE.contains(code)) {
+            site = new Site(Notice.class, String.valueOf(Events.values(event).get("at")));
+        }
         if (site != null) {
-            suppressed = budget(event, site).take(System.nanoTime());
+            long now = System.nanoTime();
+            LogBudget budget = budget(event, site);
+            suppressed = INSTANCE_STATES.contains(code)
+                    ? budget.take(String.valueOf(Events.values(event).get("instance")), now)
+                    : budget.take(now);
             if (suppressed < 0) {
                 return;
             }

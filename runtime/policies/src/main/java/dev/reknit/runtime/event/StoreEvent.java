@@ -32,7 +32,7 @@ public sealed interface StoreEvent extends Event {
                     inMemory
                             ? "objects continue in memory, and their changes are not saved"
                             : "calls that need it fail");
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 
@@ -62,7 +62,7 @@ public sealed interface StoreEvent extends Event {
             if (failure != null
                     && !(eventCode() instanceof StoreCode code
                             && code.definition().fields().contains("failure"))) {
-                to.put("failure", Fields.describe(failure));
+                to.put("failure", LogFormat.failure(failure));
             }
         }
     }
@@ -89,7 +89,7 @@ public sealed interface StoreEvent extends Event {
             to.put("outbox", outbox);
             to.put("attempt", attempt);
             to.put("delayMs", delayNanos / 1_000_000);
-            to.put("failure", Fields.describe(failure));
+            to.put("failure", LogFormat.failure(failure));
         }
     }
 

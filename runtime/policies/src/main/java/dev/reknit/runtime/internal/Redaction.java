@@ -25,7 +25,39 @@ public final class Redaction {
     private static final Pattern OTHER_LOGIN = Pattern.compile(
             "(?i)(^(?!\\W*jdbc:)[^/:@]{2,}:(?![/\\\\])|:(?:thin|oci):[^/@]+/|https?:/+(?=[^/:]+@))[^?]*@");
 
+    /** Causes may form a cycle. */
+    private static final int MAX_CAUSES = 20;
+
     private Redaction() {}
+
+    /** Returns the class and message of a failure and its {@link #rootCause}, masked and on one line. */
+    public static String describe(Throwable failure) {
+        return of(text(failure)) + rootCause(failure);
+    }
+
+    /** Returns the masked root cause, to append to the text of a failure; empty if that text already contains it. */
+    public static String rootCause(Throwable failure) {
+        Throwable root = failure;
+        Throwable next = failure.getCause();
+        for (int depth = 0; next != null && depth < MAX_CAUSES; depth++) {
+            root = next;
+            next = root.getCause();
+        }
+        String text = text(root);
+        // The class name and its colon would be taken for the user of a login.
+        String prefix = text.startsWith(root.getClass().getName() + ": ")
+                ? root.getClass().getName() + ": "
+                : "";
+        return text(failure).contains(text) ? "" : "; caused by " + prefix + of(text.substring(prefix.length()));
+    }
+
+    private static String text(Throwable failure) {
+        try {
+            return failure.toString().replace('\n', ' ').replace('\r', ' ');
+        } catch (RuntimeException unreadable) {
+            return failure.getClass().getName();
+        }
+    }
 
     /** Masks passwords, tokens and keys of a URL, and shows control characters as the escapes that produce them. */
     public static String of(String value) {

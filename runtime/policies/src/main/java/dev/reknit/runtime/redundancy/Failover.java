@@ -348,7 +348,7 @@ final class Failover {
         Run begun = run;
         return begun == null
                 ? target.classification().permits(condition, target.method(), arguments)
-                : PooledMethod.permits(begun, condition, choice.instance(), failure);
+                : PooledMethod.permits(begun, condition, choice.instance(), choice.name(), failure);
     }
 
     /** Records that the caller no longer waits for an attempt. Thread-safe. */

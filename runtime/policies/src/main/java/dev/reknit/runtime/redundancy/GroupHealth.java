@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Strategy;
 import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Environment;
@@ -7,7 +8,9 @@ import dev.reknit.runtime.event.Event.InstanceEjected;
 import dev.reknit.runtime.event.Event.InstanceReturned;
 import dev.reknit.runtime.event.InstanceEvent.Outlying;
 import dev.reknit.runtime.event.PoolEvent.Panicked;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.view.PoolView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -16,15 +19,27 @@ import org.jspecify.annotations.Nullable;
 
 /** Records the outcomes of a group's calls and probes, ejects members, and reports both. Thread-safe. */
 final class GroupHealth {
+    /** The consecutive failures after which a member that is never ejected counts as failing in the log. */
+    private static final int FAILING_AFTER = 5;
+
     private final OutlierDetector ejections;
+    private final Routing routing;
     private final Pools numbers;
     private final Lifeline whole;
     private final PoolLifelines.Line line;
     private volatile FieldPlan plan;
     private volatile @Nullable SuccessRates rates;
 
+    /**
+     * Whether the pool was last reported as failed. Unlike {@link #whole}, this changes neither with one call that every
+     * member refuses, nor with a successful probe of a member that fails its calls.
+     */
+    @GuardedBy("this")
+    private boolean reportedAsFailed;
+
     GroupHealth(Group group, FieldPlan plan) {
         this.plan = plan;
+        routing = group.routing();
         ejections = new OutlierDetector(plan.health());
         rates = rates(plan);
         numbers = Pools.show(group, plan, Environment.current());
@@ -86,6 +101,7 @@ final class GroupHealth {
         } else if (ejections.hasRecordOf(record.instance())) {
             record.troubled = true;
         }
+        reportRecovery(all, record);
     }
 
     void failed(Roster all, MemberRecord record, Fault fault, Throwable failure) {
@@ -96,7 +112,8 @@ final class GroupHealth {
                 ? ejections.eject(record.instance(), all.instances(), now)
                 : ejections.failed(record.instance(), all.instances(), now);
         record.troubled = true;
-        report(record, ejection, failure);
+        report(all, record, ejection, failure);
+        reportOutage(all);
         if (rates != null) {
             record.failed(failure);
             judgeRates(all);
@@ -119,6 +136,7 @@ final class GroupHealth {
         whole.fails(now());
         all.records().forEach(each -> each.troubled = true);
         line.show();
+        reportOutage(all);
     }
 
     /** Records a successful probe of a member that is up, which ends any outage. */
@@ -135,6 +153,7 @@ final class GroupHealth {
         if (whole.isDown() && suffice(all, each -> each.isUp() && !each.lifeline.isDown())) {
             whole.works(now());
         }
+        reportRecovery(all, record);
     }
 
     /** Records that probes have found a member down. */
@@ -148,10 +167,52 @@ final class GroupHealth {
         if (!suffice(all, each -> !each.down)) {
             failedAsAWhole(all);
         }
+        reportOutage(all);
     }
 
     private boolean suffice(Roster all, Predicate<MemberRecord> works) {
-        return all.records().stream().filter(works).count() > (plan.strategy() == Strategy.VOTE ? all.size() / 2 : 0);
+        int needed = plan.strategy() == Strategy.VOTE ? all.size() / 2 + 1 : 1;
+        for (int i = 0; i < all.size() && needed > 0; i++) {
+            needed -= works.test(all.record(i)) ? 1 : 0;
+        }
+        return needed == 0;
+    }
+
+    private void reportOutage(Roster all) {
+        if (changesTo(true, all)) {
+            // A member that an operator resumes may have no failure of its own.
+            all.records().forEach(each -> each.troubled = true);
+            Environment.current().publish(RuntimeCode.POOL_FAILED.with(plan.site(), all.size()));
+        }
+    }
+
+    private void reportRecovery(Roster all, MemberRecord by) {
+        if (changesTo(false, all)) {
+            Environment.current().publish(RuntimeCode.POOL_RECOVERED.with(plan.site(), by.name()));
+        }
+    }
+
+    /** Sets {@link #reportedAsFailed} to a value if the members are in that state, and returns whether it has changed. */
+    private synchronized boolean changesTo(boolean failed, Roster all) {
+        if (reportedAsFailed == failed || suffice(all, this::works) == failed) {
+            return false;
+        }
+        reportedAsFailed = failed;
+        return true;
+    }
+
+    private boolean works(MemberRecord record) {
+        PoolView.Member member = ejections.view(record.instance(), record.name(), now());
+        return !record.down
+                && !routing.isDrained(record)
+                && member.state() == PoolView.State.IN_USE
+                && member.failures() < Math.max(FAILING_AFTER, plan.health().ejectAfter());
+    }
+
+    private int inUse(Roster all) {
+        return (int) all.records().stream()
+                .filter(each -> each.isUp() && works(each))
+                .count();
     }
 
     void reportPanic(Roster all) {
@@ -161,16 +222,15 @@ final class GroupHealth {
         }
     }
 
-    private void report(MemberRecord record, OutlierDetector.@Nullable Ejection ejection, @Nullable Throwable failure) {
+    private void report(
+            Roster all, MemberRecord record, OutlierDetector.@Nullable Ejection ejection, @Nullable Throwable failure) {
         if (ejection != null && failure != null) {
             Environment.current()
                     .publish(new InstanceEjected(
-                            plan.site(),
-                            record.name(),
-                            ejection.failures(),
-                            ejection.nanos(),
-                            ejection.left(),
-                            failure));
+                            plan.site(), record.name(), ejection.failures(), ejection.nanos(), inUse(all), failure));
+        } else if (ejections.isNewDemotion(record.instance())) {
+            Environment.current()
+                    .publish(RuntimeCode.INSTANCE_DEMOTED.with(plan.site(), record.name(), inUse(all), failure));
         }
     }
 
@@ -185,7 +245,7 @@ final class GroupHealth {
                 Environment.current()
                         .publish(new Outlying(plan.site(), record.name(), percent(each.rate()), percent(each.mean())));
             }
-            report(record, ejection, record.lastFailure());
+            report(all, record, ejection, record.lastFailure());
         }
     }
 

@@ -105,6 +105,7 @@ final class OutlierDetector {
         boolean demoted;
 
         long demotedUntil;
+        boolean demotionReported;
 
         /**
          * Whether the instance was ejected for a reason other than consecutive failures, and not chosen since.
@@ -303,6 +304,26 @@ final class OutlierDetector {
         return began;
     }
 
+    /** Returns true for a demoted instance, but only once until its next success. */
+    synchronized boolean isNewDemotion(Object instance) {
+        Entry entry = entries.get(instance);
+        if (entry == null || !entry.demoted || entry.demotionReported) {
+            return false;
+        }
+        entry.demotionReported = true;
+        return true;
+    }
+
+    /** Ends the time for which an instance is ejected or demoted. Its record stays, so a failed trial ejects it for longer. */
+    synchronized void offerTrial(Object instance, long now) {
+        Entry entry = entries.get(instance);
+        if (entry != null) {
+            entry.until = now;
+            entry.demotedUntil = now;
+            changed(entry);
+        }
+    }
+
     /** Records a success, and returns whether it ends the instance's ejection. */
     synchronized boolean succeeded(Object instance) {
         Entry entry = entries.get(instance);
@@ -383,7 +404,7 @@ final class OutlierDetector {
         if (entry == null) {
             return new Member(name, State.IN_USE, 0, 0, 0);
         }
-        State state = entry.onTrial || (entry.ejections > 0 && !entry.keptAway(now))
+        State state = entry.onTrial || entry.demoted || (entry.ejections > 0 && !entry.keptAway(now))
                 ? State.ON_TRIAL
                 : entry.keptAway(now) ? State.EJECTED : State.IN_USE;
         long left = entry.keptAway(now) ? (entry.until - now) / 1_000_000 : 0;

@@ -5,7 +5,6 @@ import dev.reknit.Strategy;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.Fields;
 import dev.reknit.runtime.event.InstanceEvent;
 import dev.reknit.runtime.internal.BackgroundTask;
 import dev.reknit.runtime.internal.Redaction;
@@ -234,7 +233,7 @@ final class Prober {
                         probe.probe(group.owner(), record.instance());
                         return problem.complete(null);
                     } catch (Throwable failure) {
-                        return problem.complete(Redaction.of(Fields.describe(failure)));
+                        return problem.complete(Redaction.describe(failure));
                     }
                 });
         Runnable timeUp = () -> {
@@ -264,6 +263,11 @@ final class Prober {
         Roster all = Objects.requireNonNull(group.latest());
         boolean changed =
                 problem == null ? pulse.succeeded(plan.environment().clock().nanoTime()) : pulse.failed();
+        if (problem == null && changed) {
+            group.health(plan)
+                    .ejections()
+                    .offerTrial(record.instance(), plan.environment().clock().nanoTime());
+        }
         if (problem == null && (changed || !record.down)) {
             group.health(plan).up(all, record);
         } else if (problem != null && (changed || record.down)) {

@@ -174,8 +174,11 @@ final class RetryPolicy implements Policy {
         if (failure == null) {
             return run.verdict().repeat() != Repeat.NEVER || (again != null && again.test(run.self(), run.value()));
         }
-        return run.classification().matches(matcher, failure)
-                && (failureTest == null || run.classification().matches(failureTest, failure))
+        if (!run.classification().matches(matcher, failure)) {
+            run.classification().logUnlisted(matcher, failure, run);
+            return false;
+        }
+        return (failureTest == null || run.classification().matches(failureTest, failure))
                 && (ignoreTest == null || !run.classification().matches(ignoreTest, failure))
                 && run.verdict().repeat() != Repeat.NEVER
                 && !(FailureMatcher.isCausedByPolicy(failure)

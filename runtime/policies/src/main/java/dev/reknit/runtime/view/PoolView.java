@@ -18,7 +18,7 @@ public record PoolView(String field, String strategy, List<Member> members) {
         EJECTED,
         /** Probes have found the instance down. */
         DOWN,
-        /** The next or current call decides whether it returns to service. */
+        /** The instance was ejected or demoted, and its next or current call decides whether it returns to service. */
         ON_TRIAL,
         /** The instance is waiting for its first successful probe. */
         STARTING,

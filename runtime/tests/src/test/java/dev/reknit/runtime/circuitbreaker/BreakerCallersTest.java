@@ -138,7 +138,8 @@ class BreakerCallersTest {
     /** A rejected parallel call interrupts the trial at once, and a time limit does so later. */
     @ParameterizedTest
     @CsvSource({"0,CLOSED", "99,CLOSED", "100,OPEN", "2000,OPEN"})
-    void trialsInterruptedAfterARejection_closeTheBreakerOnlyIfPrompt(int millis, BreakerState expected, VirtualTime time) {
+    void trialsInterruptedAfterARejection_closeTheBreakerOnlyIfPrompt(
+            int millis, BreakerState expected, VirtualTime time) {
         Environment environment = Environment.current();
         Runnable otherCall = () -> {
             try (Environment.Binding ignored = environment.bind()) {
@@ -149,12 +150,15 @@ class BreakerCallersTest {
         repeat(2, () -> {
             time.advance(Duration.ofSeconds(2));
             bank.run(() -> {
-                CompletableFuture.runAsync(otherCall, task -> new Thread(task).start()).join();
+                CompletableFuture.runAsync(otherCall, task -> new Thread(task).start())
+                        .join();
                 time.advance(Duration.ofMillis(millis));
                 throw new IllegalStateException(new InterruptedException());
             });
         });
-        assertThat(Reknit.circuitBreakers().named("bank")).map(each -> each.state()).containsExactly(expected);
+        assertThat(Reknit.circuitBreakers().named("bank"))
+                .map(each -> each.state())
+                .containsExactly(expected);
     }
 
     static class LocalInterrupts implements Classifier {

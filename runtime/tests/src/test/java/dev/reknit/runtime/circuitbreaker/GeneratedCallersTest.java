@@ -104,7 +104,8 @@ class GeneratedCallersTest {
         Application(long seed, Property property) {
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             // Only a blocking call is interrupted at its caller's time limit. A cancelled stage does not count.
-            asynchronous = random.nextBoolean() && property != Property.HUNG_DEPENDENCY_DELAYS_FEW_CALLERS_WITH_A_TIME_LIMIT;
+            asynchronous =
+                    random.nextBoolean() && property != Property.HUNG_DEPENDENCY_DELAYS_FEW_CALLERS_WITH_A_TIME_LIMIT;
             volume = 4 + random.nextInt(9);
             breaker = policy(CircuitBreaker.class)
                     .with(CircuitBreaker::name, "shared")
@@ -160,12 +161,11 @@ class GeneratedCallersTest {
                 effects++;
                 return caller.get();
             };
-            Caller payment =
-                    switch (random.nextInt(3)) {
-                        case 0 -> guarded(guard(retry, once), body);
-                        case 1 -> guarded(Guard.of("outer", retry), guarded(guard(once), body));
-                        default -> guarded(Guard.of("outer", retry, once), guarded(guard(), body));
-                    };
+            Caller payment = switch (random.nextInt(3)) {
+                case 0 -> guarded(guard(retry, once), body);
+                case 1 -> guarded(Guard.of("outer", retry), guarded(guard(once), body));
+                default -> guarded(Guard.of("outer", retry, once), guarded(guard(), body));
+            };
             fails = any -> true;
             for (int i = 0; i < 2 * volume; i++) {
                 effects = 0;
