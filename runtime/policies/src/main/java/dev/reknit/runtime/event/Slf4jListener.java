@@ -38,10 +38,10 @@ public final class Slf4jListener implements Listener {
     private final boolean knowsPairs = StructuredLine.isPossible();
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
 
-    /** The log budgets, stored per class that owns the site, so that they are garbage-collected with that class. */
-    private final ClassValue<Map<List<Object>, LogBudget>> budgets = new ClassValue<>() {
+    /** The log budgets by member and code, stored per class that owns the site, so that they are garbage-collected with that class. */
+    private final ClassValue<Map<String, Map<Object, LogBudget>>> budgets = new ClassValue<>() {
         @Override
-        protected Map<List<Object>, LogBudget> computeValue(Class<?> owner) {
+        protected Map<String, Map<Object, LogBudget>> computeValue(Class<?> owner) {
             return new ConcurrentHashMap<>();
         }
     };
@@ -83,14 +83,14 @@ public final class Slf4jListener implements Listener {
         }
         long suppressed = 0;
         Site site = event.site();
-        String code = event.eventCode().name();
-        if (site == null && NOTICES_AT_A_SITE.contains(code)) {
+        EventCode code = event.eventCode();
+        if (site == null && NOTICES_AT_A_SITE.contains(code.name())) {
             site = new Site(Notice.class, String.valueOf(Events.values(event).get("at")));
         }
         if (site != null) {
             long now = System.nanoTime();
-            LogBudget budget = budget(event, site);
-            suppressed = INSTANCE_STATES.contains(code)
+            LogBudget budget = budget(event, code, site);
+            suppressed = INSTANCE_STATES.contains(code.name())
                     ? budget.take(String.valueOf(Events.values(event).get("instance")), now)
                     : budget.take(now);
             if (suppressed < 0) {
@@ -126,15 +126,21 @@ public final class Slf4jListener implements Listener {
         return logger instanceof NOPLogger || (logger instanceof SubstituteLogger early && early.isDelegateNOP());
     }
 
-    private LogBudget budget(Event event, Site site) {
-        Map<List<Object>, LogBudget> ofOwner = budgets.get(site.owner());
-        List<Object> source = List.of(event.getClass(), event.eventCode().name(), site.member());
-        LogBudget known = ofOwner.get(source);
+    private LogBudget budget(Event event, EventCode code, Site site) {
+        Map<String, Map<Object, LogBudget>> ofOwner = budgets.get(site.owner());
+        Map<Object, LogBudget> ofSite = ofOwner.get(site.member());
+        if (ofSite == null) {
+            Map<Object, LogBudget> empty = new ConcurrentHashMap<>();
+            ofSite = Objects.requireNonNullElse(ofOwner.putIfAbsent(site.member(), empty), empty);
+        }
+        // A kind is its own key, so that a suppressed line allocates nothing. Records of applications may share a code.
+        Object source = code instanceof Kind ? code : List.of(event.getClass(), code.name());
+        LogBudget known = ofSite.get(source);
         if (known != null) {
             return known;
         }
         LogBudget created = new LogBudget();
-        return Objects.requireNonNullElse(ofOwner.putIfAbsent(source, created), created);
+        return Objects.requireNonNullElse(ofSite.putIfAbsent(source, created), created);
     }
 
     private void write(Logger logger, Event event, long suppressed) {
