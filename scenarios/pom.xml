@@ -20,6 +20,7 @@
         <module>by-attach</module>
         <module>by-ajc</module>
         <module>by-aspectj-agent</module>
+        <module>alerts</module>
         <module>console</module>
         <module>languages</module>
         <module>libraries</module>
