@@ -55,7 +55,7 @@ public final class CallDecoding {
                 bytes, from, to, call.shape, today.shapes().get(0).fields(), there);
     }
 
-    /** Returns whether the arguments of the last call had a field that their current classes lack. */
+    /** Returns whether the arguments of the last call had other fields than their current classes. */
     @Internal
     public boolean hasSkippedField() {
         return graph.hasSkippedField();

@@ -253,7 +253,7 @@ public final class OrderedCalls {
     }
 
     /**
-     * Returns whether this version of the application has read every field in the arguments of the last {@link #run}.
+     * Returns whether the arguments of the last {@link #run} had exactly the fields of this version of the application.
      */
     @Internal
     public boolean hasReadAllArguments() {

@@ -58,7 +58,7 @@ public interface ReplicatedStore extends AutoCloseable {
             return make(call, millis);
         }
 
-        /** Returns false if an argument of the last call had a field that this version of the application lacks. */
+        /** Returns false if an argument of the last call had other fields than in this version of the application. */
         default boolean hasReadAllArguments() {
             return true;
         }

@@ -283,7 +283,7 @@ public final class ObjectLoader implements ReadContext {
         hasSkippedField = true;
     }
 
-    /** Returns whether the last {@link #arguments} had a field that their current classes lack. */
+    /** Returns whether the last {@link #arguments} had other fields than their current classes. */
     public boolean hasSkippedField() {
         return hasSkippedField;
     }

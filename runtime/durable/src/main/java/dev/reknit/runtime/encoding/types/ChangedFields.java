@@ -30,7 +30,8 @@ public final class ChangedFields {
         this.type = type;
         this.mapping = mapping;
         places = scan.offsets(type.descriptor, in);
-        if (mapping.unknown().length > 0) {
+        if (mapping.unknown().length > 0
+                || mapping.today().size() > mapping.stored().size()) {
             in.graph().skippedField();
         }
     }

@@ -47,6 +47,7 @@ final class FormInput extends ObjectInputStream {
     private @Nullable Fields byName;
 
     private boolean hasDropped;
+    private boolean hasDefaulted;
 
     /** The recording of one class. */
     record Recording(Map<String, @Nullable Object> fields, byte[] data, List<@Nullable Object> objects) {}
@@ -66,7 +67,7 @@ final class FormInput extends ObjectInputStream {
 
     /**
      * Runs the deserialization method of one class of an object, and adds the validations that it registers. Returns
-     * whether the class has read all data.
+     * whether the class has read all data, and has found all of its fields.
      */
     static boolean play(Object target, SerialClass.Level level, Recording recording, List<Validation> validations)
             throws IOException, ClassNotFoundException {
@@ -86,7 +87,7 @@ final class FormInput extends ObjectInputStream {
         if (in.byName != null && !LibraryTypes.isKnown(target.getClass())) {
             in.byName.reportUnread();
         }
-        return !in.hasDropped && !in.objects.hasNext() && in.data.available() == 0;
+        return !in.hasDropped && !in.hasDefaulted && !in.objects.hasNext() && in.data.available() == 0;
     }
 
     @Override
@@ -107,6 +108,8 @@ final class FormInput extends ObjectInputStream {
         for (Field each : level.fields()) {
             if (fields.containsKey(each.getName())) {
                 Instances.set(each, target, fields.get(each.getName()));
+            } else {
+                hasDefaulted |= !LibraryTypes.isKnown(target.getClass());
             }
         }
         if (!LibraryTypes.isKnown(target.getClass())) {
@@ -347,6 +350,7 @@ final class FormInput extends ObjectInputStream {
         public @Nullable Object get(String name, @Nullable Object otherwise) {
             String stored = storedName(name);
             if (stored == null) {
+                hasDefaulted |= !LibraryTypes.isKnown(target.getClass());
                 return otherwise;
             }
             read.add(stored);

@@ -82,6 +82,6 @@ public interface ReadContext {
     /** Notes that the state contains objects that are not in any checkpoint. */
     void outdated();
 
-    /** Notes that an object has stored data that its current class does not read. */
+    /** Notes that an object has stored data that its current class does not read, or lacks a field of that class. */
     void skippedField();
 }
