@@ -175,7 +175,7 @@ public final class Calls {
                                 + (Thread.currentThread().isInterrupted()
                                         ? "the thread was interrupted"
                                         : "it lags far behind, its copy of the object was replaced meanwhile, or the call"
-                                                + " threw on a member with other code or settings, or was decided by one that lacks a field of its arguments")
+                                                + " threw on a member with other code or settings, or was decided by one whose argument classes have other fields")
                                 + ". Read the object before you call again",
                         null);
             }

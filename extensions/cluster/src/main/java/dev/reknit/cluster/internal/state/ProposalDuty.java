@@ -14,7 +14,7 @@ public final class ProposalDuty {
     /** The last forwarded call that this member has left to the caller's member. */
     private long declined = -1;
 
-    /** The last call whose arguments had a field that this version of the application lacks. */
+    /** The last call whose arguments had other fields than in this version of the application. */
     private long partlyRead = -1;
 
     private long orphanedUpTo = -1;

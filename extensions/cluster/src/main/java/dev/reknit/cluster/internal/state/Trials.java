@@ -47,7 +47,7 @@ public final class Trials {
         }
     }
 
-    /** The arguments of another member's call have a field that this version of the application lacks. */
+    /** The arguments of another member's call have other fields than in this version of the application. */
     static final class PartlyRead extends Unexecutable {
         private static final long serialVersionUID = 1;
 
