@@ -57,8 +57,8 @@ public final class FailureText {
         return isOutOfMemory(failure) ? NO_MEMORY : "Internal error; run with --verbose for details: " + failure;
     }
 
-    /** A database driver or the writer of a store wraps the error. */
-    private static boolean isOutOfMemory(Throwable failure) {
+    /** Returns whether the heap was exhausted. A database driver or the writer of a store wraps that error. */
+    public static boolean isOutOfMemory(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
                 .anyMatch(OutOfMemoryError.class::isInstance);

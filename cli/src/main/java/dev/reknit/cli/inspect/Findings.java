@@ -6,7 +6,6 @@ import dev.reknit.cli.location.GivenKeys;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.LostObjects;
-import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.format.PackSalvage;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.store.Flaw;
@@ -17,7 +16,6 @@ import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Verification;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param gaps a sentence with the remedy for each object that is not lost, but whose commits build on a missing
  *     checkpoint
  * @param unreadable a sentence for each object whose intact records make up no state; see {@link #withStates}
+ * @param tooLarge the names of the states that were not read, because they did not fit in the heap
  * @param unknown why {@code missing}, {@code lost} and {@code gaps} could not be determined; null if they were
  *     determined
  */
@@ -42,16 +41,15 @@ public record Findings(
         List<Identity> lost,
         List<String> gaps,
         List<String> unreadable,
+        List<String> tooLarge,
         @Nullable String unknown) {
-    private static final int BATCH_OBJECTS = 10_000;
-
     private Findings(
             Verification verification,
             List<Flaw> missing,
             List<Identity> lost,
             List<String> gaps,
             @Nullable String unknown) {
-        this(verification, missing, lost, gaps, List.of(), unknown);
+        this(verification, missing, lost, gaps, List.of(), List.of(), unknown);
     }
 
     public static Findings of(Folder folder, @Nullable KeyProvider keys) {
@@ -88,27 +86,23 @@ public record Findings(
         }
     }
 
-    /** Also reads each state that {@code export} would, unless damage is known already. */
+    /**
+     * Also reads each state that {@code export} would, unless damage is known already. A state that does not fit in the
+     * heap leaves the verdict on the bytes unchanged.
+     */
     public Findings withStates(Folder folder, @Nullable KeyProvider keys) {
         if (exitCode() != 0) {
             return this;
         }
-        List<String> found = new ArrayList<>();
+        StateCheck check = new StateCheck();
+        String failure = null;
         try (StoreView store =
                 StoreView.of(ForwardingFolder.borrow(folder), keys == null ? new GivenKeys(null) : keys)) {
-            StoredStates states = ObjectState.reader(store, PointInTime.NEWEST);
-            List<Identity> batch = new ArrayList<>();
-            for (Iterator<StoredObject> all = Holdings.of(store).all().iterator(); all.hasNext(); ) {
-                batch.add(all.next().identity());
-                if (batch.size() == BATCH_OBJECTS || !all.hasNext()) {
-                    states.check(batch, (object, why) -> found.add(Texts.object(object) + " cannot be read: " + why));
-                    batch.clear();
-                }
-            }
-            return new Findings(verification, missing, lost, gaps, found, null);
-        } catch (CannotException | StoreException failure) {
-            return new Findings(verification, missing, lost, gaps, found, failure.getMessage());
+            check.run(store);
+        } catch (CannotException | StoreException e) {
+            failure = e.getMessage();
         }
+        return new Findings(verification, missing, lost, gaps, check.unreadable(), check.tooLarge(), failure);
     }
 
     private static List<String> gaps(StoreView store, List<Identity> lost) {

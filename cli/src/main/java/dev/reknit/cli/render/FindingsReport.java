@@ -42,6 +42,10 @@ public final class FindingsReport {
         }
         findings.gaps().forEach(each -> out.println("GAP      " + each));
         findings.unreadable().forEach(each -> out.println("DAMAGED  " + Texts.plain(each)));
+        for (String each : findings.tooLarge()) {
+            out.println("skipped  " + each + " does not fit in the heap; its checksums are right. To read it too,"
+                    + " use a larger heap, such as JAVA_OPTS=-Xmx4g.");
+        }
         if (!findings.unreadable().isEmpty()) {
             out.println(
                     "The files are intact, so reknit repair cannot help. Restore these objects from a backup with reknit restore, or remove them.");
@@ -71,6 +75,9 @@ public final class FindingsReport {
         map.put("gaps", findings.gaps());
         if (!findings.unreadable().isEmpty()) {
             map.put("unreadable", findings.unreadable());
+        }
+        if (!findings.tooLarge().isEmpty()) {
+            map.put("tooLarge", findings.tooLarge());
         }
         if (findings.unknown() != null) {
             map.put("unknown", findings.unknown());
