@@ -94,7 +94,7 @@ class EditedClassesTest {
                 Dice() { if (count > 0) optional = new java.security.SecureRandom(); reset = null; }
                 @Journaled int step() { return ++count; }
             }
-            @Checkpointed class Untyped {
+            @Checkpointed(journal = JournalMode.CALLS) class Untyped {
                 final Map<Class<?>, Integer> counts = new HashMap<>();
                 final Map<String, Object> values = new HashMap<>();
                 @Journaled int step() { values.put("" + values.size(), new Exception()); return values.size(); }

@@ -13,10 +13,8 @@ import dev.reknit.weaver.check.state.UncapturableFields;
 import dev.reknit.weaver.check.state.UnsaveableState;
 import dev.reknit.weaver.check.state.UnsupportedState;
 import dev.reknit.weaver.model.AnnotationValues;
-import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.SerialForms;
@@ -185,33 +183,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                         + "); give them values that can be saved, or make them @Ephemeral if they hold no data";
             }
         }
-        UnsupportedState unsupported = UnsupportedState.of(durable, state);
-        String reason = unsupported.needsReplay();
-        return reason == null && unsupported.onceReplayed() ? untypedField(durable, state) : reason;
-    }
-
-    /**
-     * Describes a field whose type allows values that only replay can restore. Returns null if there is none, or if the
-     * class has methods with which it cannot have replayed.
-     */
-    private static @Nullable String untypedField(Subject durable, List<ClassModel> state) {
-        Application application = Application.of(durable.index(), durable.type().name());
-        for (ClassModel type : state) {
-            for (FieldModel each : type.fields()) {
-                String declared = each.signature() != null
-                        ? each.signature()
-                        : each.isFinal() ? each.descriptor().replaceFirst("^L.*", "") : each.descriptor();
-                if (each.role().isSaved()
-                        && application.has(type.name())
-                        && (declared.contains("Ljava/lang/Object;") || declared.contains("Ljava/io/Serializable;"))) {
-                    return ReplayFallback.accepts(durable)
-                            ? type.simpleName() + "." + each.name()
-                                    + " may hold values that cannot be saved; set journal = EFFECTS if it holds none, or else CALLS"
-                            : null;
-                }
-            }
-        }
-        return null;
+        return UnsupportedState.of(durable, state).needsReplay();
     }
 
     private static List<ClassModel> stateClasses(Subject durable) {

@@ -7,15 +7,9 @@ import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.Surroundings;
-import dev.reknit.weaver.check.state.JournaledCheck;
-import dev.reknit.weaver.model.AnnotationModel;
-import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.CallGraph;
-import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
-import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -55,26 +49,6 @@ public final class ReplayFallback {
                             + ", which recovery would do again. The class depends on replay, because " + reason
                             + ". To accept the repetition, set journal = CALLS");
         }
-    }
-
-    /** Returns whether a class has journaled methods, and may depend on the replay of all of them. */
-    static boolean accepts(Subject durable) {
-        byte[] classFile = durable.index().read(durable.type().name());
-        ClassModel type = classFile == null ? durable.type() : ClassModelReader.whole(classFile);
-        Problems found = new Problems();
-        boolean any = false;
-        for (MethodModel each : type.methods()) {
-            AnnotationModel journaled =
-                    each.annotation(JournaledCheck.ANNOTATION).orElse(null);
-            if (journaled != null) {
-                Subject method = new Subject(
-                        type, each, null, new AnnotationValues(Journaled.class, journaled), durable.index());
-                ReplayCheck.check(method, found);
-                check(method, "", found.all(), found);
-                any = true;
-            }
-        }
-        return any && !found.hasErrors();
     }
 
     private static Set<String> sideEffects(Subject subject) {

@@ -96,6 +96,10 @@ public final class ReferencePath {
     /** Returns the message for the value at the end of this path. */
     public String describe(Refusal refusal) {
         String message = String.join("", names) + " refers to " + refusal.getMessage() + '.';
+        Class<?> type = refusal.type();
+        if (type != null && Throwable.class.isAssignableFrom(type)) {
+            message += " Only replay can restore an exception; that needs @Checkpointed(journal = CALLS).";
+        }
         return component != null && message.contains("@Ephemeral")
                 ? message + " A record has no @Ephemeral components: remove " + component + " instead."
                 : message;
