@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.CallNumbers;
 import dev.reknit.runtime.encoding.types.ComparatorConstants;
@@ -70,6 +71,10 @@ public final class ConstructorValues {
 
     /** Adds the index of the whole comparator. Earlier releases ignore that field, so they can share the store. */
     static final Serializer WHOLE = new Named(Shape.parse(FIELDS + "\n=whole I"));
+
+    /** Adds to the name of a constant the whole name of a field, which applies if the constant is gone. */
+    private static final Serializer WITH_FALLBACK = new Named(Shape.parse(
+            FIELDS + "\n=fallbackOwner Ljava/lang/String;\n=fallbackField Ljava/lang/String;\n=fallbackIndex I"));
 
     private static final ClassValue<Map<String, Method>> INITIALIZERS = new ClassValue<>() {
         @Override
@@ -142,9 +147,46 @@ public final class ConstructorValues {
             }
         }
         if (any && found.stream().anyMatch(Comparator.class::isInstance)) {
+            StateTypes.hasNamedComparators = true;
             WholeComparators.assigned(
                     value, owner.getName(), field, INITIALIZERS.get(owner).containsKey(field));
         }
+    }
+
+    static Serializer serializerOf(Descriptor stored) {
+        return stored.equals(WHOLE.descriptor())
+                ? WHOLE
+                : stored.equals(WITH_FALLBACK.descriptor()) ? WITH_FALLBACK : SERIALIZER;
+    }
+
+    /**
+     * Notes which of the recovered sorted collections belong to fields with named comparators.
+     *
+     * @return whether another collection has the name of such a field in the store, and has to be saved again
+     */
+    @Internal
+    public static boolean recovered(StoredGraph stored, StateTypes types) {
+        List<Object> objects =
+                Stream.of(stored.slots().objects).filter(Objects::nonNull).toList();
+        for (Object each : objects) {
+            for (Class<?> level = each.getClass();
+                    Saveable.class.isAssignableFrom(level);
+                    level = level.getSuperclass()) {
+                Set<String> named = NAMED_FIELDS.get(level);
+                for (Field field : named.isEmpty() ? List.<Field>of() : Instances.fieldsOf(level)) {
+                    if (named.contains(field.getName())) {
+                        WholeComparators.reassigned(Instances.get(field, each), level.getName(), field.getName());
+                    }
+                }
+            }
+        }
+        List<Descriptor> used =
+                stored.classes().stream().map(each -> each.descriptor).toList();
+        if (!used.contains(WHOLE.descriptor()) || used.contains(WITH_FALLBACK.descriptor())) {
+            return false;
+        }
+        return objects.stream()
+                .anyMatch(each -> WholeComparators.isOutsideItsField(StateReader.comparator(each), each, types));
     }
 
     /** Returns whether a comparator is, or wraps, one that may be saved by name, and has no mutable data. */
@@ -162,6 +204,18 @@ public final class ConstructorValues {
     /** Writes a comparator by its {@linkplain WholeComparators whole name}. Returns false if it has none. */
     static boolean putWhole(Object order, StateWriter to) {
         Name name = any ? WholeComparators.name(order, to) : null;
+        StateTypes types = to.isForCall() ? null : to.types();
+        Name constant =
+                name == null || types == null ? null : WholeComparators.constantInstead(order, name, to.sorted, types);
+        if (name != null && constant != null) {
+            int references = to.references();
+            to.putTag(Tag.VALUE);
+            to.putClass(WITH_FALLBACK);
+            write(constant, to);
+            write(name, to);
+            to.references(references);
+            return true;
+        }
         if (name == null || (ComparatorConstants.isReversing(order) && !ComparatorConstants.isConstant(name))) {
             return false;
         }
@@ -535,7 +589,11 @@ public final class ConstructorValues {
         @Override
         public Object make(StateReader from) {
             Name name = read(descriptor(), from);
-            int reversals = this == WHOLE ? name.index % 2 : 0;
+            if (this == WITH_FALLBACK) {
+                Name fallback = read(descriptor(), from);
+                name = ComparatorConstants.resolve(name, from.graph().types()) == null ? fallback : name;
+            }
+            int reversals = this != SERIALIZER && name.index > 0 ? name.index % 2 : 0;
             Object value = resolve(
                     new Name(name.owner, name.field, name.index - reversals),
                     from.graph().types(),

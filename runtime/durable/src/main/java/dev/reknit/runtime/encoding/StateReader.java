@@ -501,15 +501,20 @@ public final class StateReader extends ByteInput {
      */
     @Internal
     public boolean mustWaitForComparator(Object collection) {
-        waiting |= graph.defersContents() && !atEnd() && hasComparator(collection);
+        waiting |= graph.defersContents() && !atEnd() && comparator(collection) != null;
         return waiting;
     }
 
-    private static boolean hasComparator(Object collection) {
-        return (collection instanceof SortedSet<?> set && set.comparator() != null)
-                || (collection instanceof SortedMap<?, ?> map && map.comparator() != null)
-                || (collection instanceof PriorityQueue<?> queue && queue.comparator() != null)
-                || (collection instanceof PriorityBlockingQueue<?> blocking && blocking.comparator() != null);
+    /** Returns the comparator of a sorted collection or priority queue; null for any other object. */
+    static @Nullable Comparator<?> comparator(Object collection) {
+        if (collection instanceof SortedSet<?> set) {
+            return set.comparator();
+        } else if (collection instanceof SortedMap<?, ?> map) {
+            return map.comparator();
+        } else if (collection instanceof PriorityQueue<?> queue) {
+            return queue.comparator();
+        }
+        return collection instanceof PriorityBlockingQueue<?> blocking ? blocking.comparator() : null;
     }
 
     /**

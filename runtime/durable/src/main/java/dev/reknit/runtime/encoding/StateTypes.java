@@ -24,6 +24,7 @@ import dev.reknit.runtime.encoding.types.RenamedClasses;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
+import dev.reknit.runtime.encoding.types.WholeComparators;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.util.ArrayList;
@@ -57,6 +58,12 @@ public final class StateTypes {
 
     /** The class of the durable object; null if there is none. */
     private final @Nullable Class<?> root;
+
+    /** Whether any constructor has named a comparator. Until then, the classes for that are not loaded. */
+    static volatile boolean hasNamedComparators;
+
+    /** The tokens of the comparators that the constructor of the durable object has set; null if they are not known. */
+    private volatile @Nullable Map<ConstructorValues.Name, Object> constructed;
 
     private StateTypes(
             @Nullable ClassLoader loader,
@@ -123,6 +130,19 @@ public final class StateTypes {
         return new StateTypes(types.loader, types.owners, types.declared, types.byName, root, types.renamed);
     }
 
+    /** Notes the comparators of the one durable object that uses this instance, before its recovery. */
+    @Internal
+    public void constructed(Object durable) {
+        constructed = hasNamedComparators ? WholeComparators.tokens(ConstructorValues.of(durable, this)) : Map.of();
+    }
+
+    /** Returns false if the durable object's constructor has not given a name to the comparator with a token. */
+    @Internal
+    public boolean mayHaveConstructed(ConstructorValues.Name name, Object token) {
+        Map<ConstructorValues.Name, Object> known = constructed;
+        return known == null || known.get(name) == token;
+    }
+
     /** Returns whether a name is that of the durable class, or of one of its superclasses. */
     @Internal
     public boolean isRoot(String name) {
@@ -185,9 +205,7 @@ public final class StateTypes {
     private static @Nullable Serializer builtIn(Descriptor descriptor) {
         String name = descriptor.name();
         if (name.equals(Descriptor.CONSTRUCTOR_VALUE)) {
-            return descriptor.equals(ConstructorValues.WHOLE.descriptor())
-                    ? ConstructorValues.WHOLE
-                    : ConstructorValues.SERIALIZER;
+            return ConstructorValues.serializerOf(descriptor);
         }
         return name.equals(Object.class.getName()) ? Monitor.SERIALIZER : BuiltIns.named(name);
     }

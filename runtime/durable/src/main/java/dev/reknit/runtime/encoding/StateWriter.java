@@ -15,6 +15,7 @@ import dev.reknit.runtime.encoding.types.ReferencePath;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.internal.Internal;
+import java.util.Comparator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,10 @@ public class StateWriter extends ByteOutput {
     private @Nullable ReferencePath trace;
     private @Nullable Predicate<Object> unsaveable;
     private boolean given;
+
+    /** The sorted collection whose comparator is being written; null for none. */
+    @Nullable
+    Object sorted;
 
     /** The class of the last serializer lookup, whose result is {@link #serializer}. */
     private @Nullable Class<?> formed;
@@ -63,6 +68,17 @@ public class StateWriter extends ByteOutput {
             if (!form.isComparatorOrClock || !putByName(value, form)) {
                 form.put(value, this);
             }
+        }
+    }
+
+    /** Writes the comparator of a sorted collection of the JDK. */
+    @Internal
+    public void putComparator(Object collection, @Nullable Comparator<?> order) {
+        sorted = collection;
+        try {
+            putReference(order);
+        } finally {
+            sorted = null;
         }
     }
 

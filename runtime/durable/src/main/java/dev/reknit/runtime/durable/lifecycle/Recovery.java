@@ -98,6 +98,7 @@ public final class Recovery implements ReplayListener {
     void run() {
         long start = environment.clock().nanoTime();
         calls.constructed(self);
+        object.types().constructed(self);
         try {
             ReplayResult result = loadAndReplay();
             replayed = result.entries() > 0 || !clusterCalls.isEmpty();

@@ -96,6 +96,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         this.environment = environment;
         this.journal = new Journal(null, new LogIndex(), identity.name(), identity.key(), type.methods());
         this.types = StateTypes.ofDurable(type.type(), type.classes()).with(new Owners());
+        types.constructed(self);
         this.calls = new OrderedCalls(journal, types, (call, method, memory) -> {
             checkInUse(method);
             beginUse(method);

@@ -41,7 +41,7 @@ final class BlockingQueues {
                 PriorityBlockingQueue.class,
                 new Basis<>(
                         "=comparator Ljava/util/Comparator;",
-                        (queue, to) -> to.putReference(((PriorityBlockingQueue<?>) queue).comparator()),
+                        (queue, to) -> to.putComparator(queue, ((PriorityBlockingQueue<?>) queue).comparator()),
                         (from, size) ->
                                 new PriorityBlockingQueue<>(Math.max(1, size), MutableCollections.comparator(from))),
                 true);

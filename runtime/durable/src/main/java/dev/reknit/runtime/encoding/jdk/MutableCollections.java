@@ -105,7 +105,7 @@ final class MutableCollections {
                         "java.util.PriorityQueue",
                         new Basis<PriorityQueue<?>>(
                                 COMPARATOR,
-                                (queue, to) -> to.putReference(queue.comparator()),
+                                (queue, to) -> to.putComparator(queue, queue.comparator()),
                                 (from, size) -> new TrackedPriorityQueue<>(Math.max(1, size), comparator(from))),
                         true);
             default -> null;
@@ -128,7 +128,7 @@ final class MutableCollections {
             String name, Class<?> type, Function<@Nullable Comparator<Object>, SortedMap<?, ?>> make) {
         Basis<SortedMap<?, ?>> basis = new Basis<>(
                 COMPARATOR,
-                (map, to) -> to.putReference(map.comparator()),
+                (map, to) -> to.putComparator(map, map.comparator()),
                 (from, size) -> make.apply(comparator(from)));
         return EntriesSerializer.of(type, name, basis);
     }
@@ -137,7 +137,7 @@ final class MutableCollections {
             String name, Class<?> type, Function<@Nullable Comparator<Object>, SortedSet<?>> make) {
         Basis<SortedSet<?>> basis = new Basis<>(
                 COMPARATOR,
-                (set, to) -> to.putReference(set.comparator()),
+                (set, to) -> to.putComparator(set, set.comparator()),
                 (from, size) -> make.apply(comparator(from)));
         return ElementsSerializer.of(type, name, basis, true);
     }

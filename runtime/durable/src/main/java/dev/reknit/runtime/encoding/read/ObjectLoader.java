@@ -65,6 +65,8 @@ public final class ObjectLoader implements ReadContext {
     /** The comparators and clocks that the root's constructor has set. */
     private Map<ConstructorValues.Name, Object> constructed = Map.of();
 
+    private boolean hasNamedValues;
+
     private final BitSet underWay = new BitSet();
 
     /** The slots whose objects were created by application constructors, and are only refilled. */
@@ -145,6 +147,7 @@ public final class ObjectLoader implements ReadContext {
             FinalFields.checkRoot(root, type.descriptor, saved instanceof SaveableSerializer ? saved : null);
             refill(number, root);
             finish();
+            converted |= hasNamedValues && ConstructorValues.recovered(stored, types);
             return root;
         });
     }
@@ -181,6 +184,7 @@ public final class ObjectLoader implements ReadContext {
         for (StoredClass each : stored.classes()) {
             if (each.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
                 constructed = ConstructorValues.of(durable, types);
+                hasNamedValues = true;
             }
         }
     }

@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.StateWriter;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Names the outermost comparators that a constructor assigns, with their wrappers. Such a name keeps its meaning when the
- * comparator is edited, unlike the name of a lambda inside a wrapper. Thread-safe.
+ * comparator is edited, unlike the name of a lambda inside a wrapper.
+ *
+ * <p>One comparator may serve many objects, whose constructors may use it differently. A name that recovery resolves
+ * from the constructed durable object is therefore used only if that object's own constructor has given it. Thread-safe.
  */
 public final class WholeComparators {
     /** The first index. Each comparator of a field has an even index, and its reverse the next one. */
@@ -30,21 +34,47 @@ public final class WholeComparators {
             .<Object, Names>build()
             .asMap();
 
+    /** The fields that a sorted collection of the JDK belongs to. */
+    private static final Map<Object, List<Name>> FIELDS = Caffeine.newBuilder()
+            .weakKeys()
+            .executor(Runnable::run)
+            .<Object, List<Name>>build()
+            .asMap();
+
     private static final class Names {
         final CopyOnWriteArrayList<Origin> origins = new CopyOnWriteArrayList<>();
 
         /** The name that was written first. It stays, so that an unchanged object keeps its bytes. */
         volatile @Nullable Origin chosen;
+
+        /** The fields that have the comparator inside a sorted collection of the JDK. */
+        final CopyOnWriteArrayList<Name> collectionFields = new CopyOnWriteArrayList<>();
+
+        /** The name of the constant that holds the comparator, if any; null before the search. */
+        volatile @Nullable List<Name> constants;
     }
 
     private WholeComparators() {}
 
     /** Returns the outermost comparators in a value, and their reverses, by index. */
     public static Map<Integer, Object> indexed(@Nullable Object value) {
+        return indexed(value, new IdentityHashMap<>(1));
+    }
+
+    /** @param collections receives the sorted collections of the JDK, with their comparators */
+    private static Map<Integer, Object> indexed(@Nullable Object value, Map<Object, Object> collections) {
         Map<Integer, Object> found = new HashMap<>();
         ConstructorValues.search(
                 value,
                 new StateWriter(new ClassTable(), new CallNumbers()) {
+                    @Override
+                    public void putComparator(Object collection, @Nullable Comparator<?> order) {
+                        if (order != null) {
+                            collections.put(collection, order);
+                        }
+                        putReference(order);
+                    }
+
                     @Override
                     public void putReference(@Nullable Object each) {
                         if (each instanceof Comparator<?> order) {
@@ -61,12 +91,87 @@ public final class WholeComparators {
 
     /** Names those comparators in the value of a field that cannot be saved as data. */
     public static void assigned(@Nullable Object value, String owner, String field, boolean hasInitializer) {
-        indexed(value).forEach((index, order) -> {
+        Map<Object, Object> collections = new IdentityHashMap<>(1);
+        indexed(value, collections).forEach((index, order) -> {
             // Reversing creates a new wrapper, or else returns the wrapped comparator, which others may hold.
             if ((index % 2 == 0 || !ComparatorConstants.isReversing(order)) && ConstructorValues.needsName(order)) {
                 add(order, new Origin(new Name(owner, field, index), hasInitializer));
             }
         });
+        collections.forEach((collection, order) -> {
+            Names names = NAMES.get(order);
+            if (names != null) {
+                names.collectionFields.addIfAbsent(new Name(owner, field, 0));
+                belongsTo(collection, new Name(owner, field, 0));
+            }
+        });
+    }
+
+    /** Notes the sorted collections that recovery has put into a field, in place of those of the constructor. */
+    public static void reassigned(@Nullable Object value, String owner, String field) {
+        Map<Object, Object> collections = new IdentityHashMap<>(1);
+        var unused = indexed(value, collections);
+        collections.keySet().forEach(each -> belongsTo(each, new Name(owner, field, 0)));
+    }
+
+    private static boolean contains(List<Name> fields, Name name) {
+        return fields.contains(new Name(name.owner(), name.field(), 0));
+    }
+
+    private static void belongsTo(Object collection, Name field) {
+        FIELDS.merge(
+                collection,
+                List.of(field),
+                (known, added) ->
+                        Stream.concat(known.stream(), added.stream()).distinct().toList());
+    }
+
+    /**
+     * Returns the constant that names a comparator outside the collection of its field, since an edit of that field must
+     * not reorder other collections. Returns null if the name of the field applies.
+     *
+     * @param collection the sorted collection of the JDK whose comparator is written; null for any other holder
+     */
+    public static @Nullable Name constantInstead(
+            Object order, Name name, @Nullable Object collection, StateTypes types) {
+        Names names = NAMES.get(order);
+        if (names == null
+                || !contains(names.collectionFields, name)
+                || (collection != null && contains(FIELDS.getOrDefault(collection, List.of()), name))) {
+            return null;
+        }
+        List<Name> constants = names.constants;
+        if (constants == null) {
+            constants =
+                    Stream.ofNullable(ComparatorConstants.find(order, types)).toList();
+            names.constants = constants;
+        }
+        return constants.isEmpty() ? null : constants.get(0);
+    }
+
+    /** Returns whether a collection has a comparator that one other field names, and that a constant holds. */
+    public static boolean isOutsideItsField(@Nullable Object order, Object collection, StateTypes types) {
+        Names names = order == null ? null : NAMES.get(order);
+        return order != null
+                && names != null
+                && names.collectionFields.size() == 1
+                && constantInstead(order, names.collectionFields.get(0), collection, types) != null;
+    }
+
+    /** Replaces comparators by tokens of their identity, which do not keep alive what a lambda has captured. */
+    public static Map<Name, Object> tokens(Map<Name, Object> values) {
+        Map<Name, Object> tokens = new HashMap<>();
+        values.forEach((name, value) -> tokens.computeIfAbsent(name, any -> NAMES.get(value)));
+        return Map.copyOf(tokens);
+    }
+
+    private static boolean applies(Origin origin, Names names, StateWriter to) {
+        StateTypes types = to.types();
+        return origin.isResolvable(to)
+                && (types == null
+                        || origin.hasInitializer()
+                        || ComparatorConstants.isConstant(origin.name())
+                        || types.mayHaveConstructed(origin.name(), names));
     }
 
     /** Names a wrapper that was read from a constant. Its lambda has no name, since no constructor has assigned it. */
@@ -121,13 +226,15 @@ public final class WholeComparators {
             return null;
         }
         Origin origin = names.chosen;
-        if (origin == null || !origin.isResolvable(to)) {
+        if (origin == null || !applies(origin, names, to)) {
             if (ConstructorValues.isData(order, to)) {
                 return null;
             }
             origin = choose(
                     order,
-                    names.origins.stream().filter(each -> each.isResolvable(to)).toList(),
+                    names.origins.stream()
+                            .filter(each -> applies(each, names, to))
+                            .toList(),
                     to);
             if (names.chosen == null && to.types() != null) {
                 names.chosen = origin;

@@ -1,0 +1,134 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.libraries.Program.Way;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The journal mode and the names of comparators, with stores that releases wrote by running each program once. */
+@Tag("integration")
+class StoredChoicesTest {
+    private static final String MAIN = "com.acme.Main";
+
+    private static final String ACCOUNTS = """
+            package com.acme;
+            public class Main {
+                public static void main(String[] arguments) {
+                    System.out.println(new Accounts().register("password of " + arguments[0]));
+                    try {
+                        System.out.println(new Failures().add());
+                    } catch (StateCaptureException rejected) {
+                        System.out.println(rejected.getMessage());
+                    }
+                    Runtime.getRuntime().halt(0);
+                }
+            }
+            class Account { Map<String, Object> labels = new HashMap<>(); TimeZone zone; int hash; int credit; }
+            @Checkpointed class Accounts {
+                final List<Account> all = new ArrayList<>();
+                @Journaled String register(String password) {
+                    Account account = new Account();
+                    account.hash = password.hashCode();
+                    account.credit = 100;
+                    all.add(account);
+                    return all.stream().map(each -> each.credit).toList().toString();
+                }
+            }
+            @Checkpointed class Failures {
+                Class<?> last;
+                final Map<String, Object> all = new HashMap<>();
+                @Journaled int add() { all.put("" + all.size(), new Exception()); return all.size(); }
+            }
+            """;
+
+    private static final String SCORES = """
+            package com.acme;
+            public class Main {
+                public static void main(String[] arguments) {
+                    for (String each : arguments) System.out.println(new Game(each).add());
+                    System.out.println(new Groups().add());
+                    Runtime.getRuntime().halt(0);
+                }
+            }
+            @Checkpointed class Game {
+                static final Comparator<Integer> BY = Comparator.comparingInt(Math::abs);
+                @Key final String name;
+                TreeSet<Integer> scores, inline;
+                Game(String name) {
+                    this.name = name;
+                    Comparator<Integer> by = (a, b) -> a - b;
+                    scores = new TreeSet<>(name.equals("golf") ? BY : BY.reversed());
+                    inline = new TreeSet<>(name.equals("golf") ? by : by.reversed());
+                }
+                @Journaled String add() {
+                    scores.add(scores.size() + 1);
+                    inline.add(inline.size() + 1);
+                    return scores.first() + " " + inline.first();
+                }
+            }
+            @Checkpointed class Groups {
+                static final Comparator<Integer> ORDER = Comparator.comparingInt(Math::abs);
+                TreeSet<Integer> own = new TreeSet<>(ORDER /* EDIT */);
+                final Map<String, TreeSet<Integer>> others = new TreeMap<>();
+                @Journaled String add() {
+                    own.add(own.size() + 1);
+                    others.computeIfAbsent("a", any -> new TreeSet<>(ORDER)).add(own.size());
+                    others.computeIfAbsent("b", any -> new TreeSet<>(ORDER.reversed())).add(own.size());
+                    return own.first() + " " + others.get("a").first() + " " + others.get("b").first();
+                }
+            }
+            """;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void untypedValues_logEffects_afterTheCallsOfTheReleaseAreReplayed() throws Exception {
+        EarlierStoresTest.unpack("cbcd321e-accounts", folder);
+
+        List<String> output = project(ACCOUNTS).runDespiteErrors(MAIN, "bob");
+
+        assertThat(output.get(0)).isEqualTo("[100, 100]");
+        StringBuilder stored = new StringBuilder();
+        for (Path each : Program.files(folder.resolve("reknit-store"))) {
+            stored.append(Files.readString(each, StandardCharsets.ISO_8859_1));
+        }
+        assertThat(stored.indexOf("password of ann")).isPositive();
+        assertThat(stored.indexOf("password of bob")).isNegative();
+        assertThat(output.get(1)).contains("java.lang.Exception", "journal = CALLS");
+        String edited = ACCOUNTS.replace("100", "10")
+                .replace(" class Failures", "(journal = JournalMode.CALLS) class Failures");
+        assertThat(project(edited).runDespiteErrors(MAIN, "cy")).containsExactly("[100, 100, 10]", "2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5b2a88de", "cbcd321e"})
+    void sortedSets_keepTheirOrder_unlessTheirOwnFieldIsEdited(String release) throws Exception {
+        EarlierStoresTest.unpack(release + "-scores", folder);
+
+        assertThat(project(SCORES).run(MAIN, "golf", "darts")).containsExactly("1 1", "2 2", "1 1 2");
+        assertThat(project(SCORES.replace("/* EDIT */", ".reversed()")).run(MAIN, "darts", "golf"))
+                .containsExactly("3 3", "1 1", "3 1 3");
+    }
+
+    @Test
+    void constantThatIsGone_leavesItsSetsToTheField() throws Exception {
+        project(SCORES).run(MAIN, "darts", "golf");
+
+        assertThat(project(SCORES.replace("ORDER", "RENAMED")).run(MAIN, "golf", "darts"))
+                .containsExactly("1 1", "2 2", "1 1 2");
+    }
+
+    private Project project(String source) throws IOException {
+        return new Project(Way.BUILD, folder).module(source).unverified();
+    }
+}
