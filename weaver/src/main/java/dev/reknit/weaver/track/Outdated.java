@@ -111,7 +111,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                         Severity.WARNING,
                         "has mutable state of another module, which is not woven (" + names.get(0)
                                 + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "")
-                                + "), so only comparisons find its changes; set state = true for Reknit's plugin in each such module",
+                                + "), so only comparisons find its changes, and a failed call may keep them if other calls run meanwhile; set state = true for Reknit's plugin in each such module",
                         WeaveCode.STATE_MODULE_UNWOVEN));
     }
 
