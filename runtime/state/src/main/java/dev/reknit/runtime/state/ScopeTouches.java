@@ -215,12 +215,21 @@ final class ScopeTouches {
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
         // Restoring an unchanged part without its lock would undo a call that begins at this moment.
-        restored.removeIf(each -> !each.certain || (each.unlocked != null && !each.reported) || each.isStale());
+        restored.removeIf(each -> !each.certain || (each.unlocked != null && !each.reported) || reportIfStale(each));
         if (log.touches().isInJournaledCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
             restored.removeIf(each -> oldest.getOrDefault(each.object, Integer.MAX_VALUE) >= each.position);
         }
         return restored;
+    }
+
+    /** Returns whether a changed part cannot be restored, and logs that once. */
+    private static boolean reportIfStale(Touch touch) {
+        boolean isStale = touch.isStale();
+        if (isStale && touch.unlocked != null) {
+            touch.unlocked.reportNotRestored(touch.object);
+        }
+        return isStale;
     }
 
     /**

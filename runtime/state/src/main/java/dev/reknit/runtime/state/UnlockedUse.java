@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,8 @@ final class UnlockedUse {
 
     /** Whether none of those calls was running. */
     private final boolean wasIdle;
+
+    private boolean isReported;
 
     /** The running uses of one part. Guarded by the map that holds them. */
     static final class Users {
@@ -57,11 +61,22 @@ final class UnlockedUse {
         }
     }
 
+    /** Logs the first changed part that a rollback has to skip. Another user of the part may have made that change. */
+    void reportNotRestored(Object part) {
+        if (!isReported) {
+            isReported = true;
+            RuntimeCode code =
+                    hasOtherUsers(part) ? RuntimeCode.PART_USED_CONCURRENTLY : RuntimeCode.PART_NOT_ROLLED_BACK;
+            Environment.current().publish(code.with(part.getClass().getName()));
+        }
+    }
+
     /** Returns whether another call may have changed a part since, so that its copy must not be restored. */
     boolean isOverlapped(Object part) {
-        if (!wasIdle || lock.calls() - calls > (lock.isHeldByCurrentThread() ? 1 : 0)) {
-            return true;
-        }
+        return !wasIdle || lock.calls() - calls > (lock.isHeldByCurrentThread() ? 1 : 0) || hasOtherUsers(part);
+    }
+
+    private boolean hasOtherUsers(Object part) {
         synchronized (running) {
             Users users = running.get(part);
             return users == null || users.areConcurrent;

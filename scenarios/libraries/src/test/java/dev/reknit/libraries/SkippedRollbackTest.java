@@ -1,0 +1,51 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.libraries.Program.Way;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A failed atomic call on an unwoven part of an object that it has not locked. */
+@Tag("integration")
+class SkippedRollbackTest {
+    @Test
+    void changeThatStays_isLoggedAsAnError(@TempDir Path folder) throws Exception {
+        Project project = new Project(Way.BUILD, folder)
+                .unverified()
+                .module(
+                        "package org.parts; public class Order { public int paid; public void pay(int n) { paid += n; } }")
+                .module("""
+                        package com.acme;
+                        import org.parts.Order;
+                        public class Main {
+                            @Atomic static void pay(Order order, int cents, Runnable meanwhile) {
+                                order.pay(cents);
+                                CompletableFuture.runAsync(meanwhile).join();
+                                throw new ArithmeticException();
+                            }
+                            static void fail(Order order, int cents, Runnable meanwhile) {
+                                try { pay(order, cents, meanwhile); } catch (ArithmeticException expected) { }
+                                System.out.println(order.paid);
+                            }
+                            public static void main(String[] arguments) {
+                                Shop shop = new Shop();
+                                shop.add();
+                                fail(shop.first(), 5, () -> { });
+                                fail(shop.first(), 0, shop::add);
+                                fail(shop.first(), 7, shop::add);
+                            }
+                        }
+                        @Checkpointed class Shop {
+                            private final List<Order> orders = new ArrayList<>();
+                            @Journaled void add() { orders.add(new Order()); }
+                            Order first() { return orders.get(0); }
+                        }
+                        """);
+
+        assertThat(project.runDespiteErrors("com.acme.Main")).containsExactly("0", "0", "7");
+        assertThat(project.log()).containsOnlyOnce("PART_NOT_ROLLED_BACK").contains("class=org.parts.Order");
+    }
+}
