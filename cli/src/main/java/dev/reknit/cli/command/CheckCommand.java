@@ -160,7 +160,7 @@ public final class CheckCommand implements Callable<Integer> {
             }
             return;
         }
-        try (Folder folder = place.pin()) {
+        try (Folder folder = place.snapshot()) {
             arguments.warnOfCluster(place);
             check.check(progress.of(folder, PASSES * StoreFiles.bytes(folder)), keys);
         }

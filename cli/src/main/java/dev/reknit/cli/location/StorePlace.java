@@ -81,6 +81,12 @@ public record StorePlace(Location location) {
         return locator() == null ? StoreView.pin(openToRead()) : openToRead();
     }
 
+    /** Like {@link #pin}, but also fixes the files in a database, by a transaction that lasts until the result is closed. */
+    public Folder snapshot() {
+        FolderLocator locator = locator();
+        return locator == null ? pin() : locator.snapshot(text());
+    }
+
     /** Returns whether there are files of a store, in whatever state. */
     public boolean isStore() {
         Path folder = pathIfAny();

@@ -7,10 +7,13 @@ import dev.reknit.jdbc.folder.JdbcFolderView;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.folder.SharedMarker;
 import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.shared.CopyTransaction;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
+import dev.reknit.jdbc.shared.JdbcSharedStoreLocator;
 import dev.reknit.jdbc.shared.ObjectRows;
 import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderLocator;
@@ -68,6 +71,25 @@ public final class JdbcFolderLocator implements FolderLocator {
     @Override
     public Folder look(String place) {
         return JdbcFolderView.of(connect(place).allowingStandby(), name(place));
+    }
+
+    @Override
+    public Folder snapshot(String place) {
+        JdbcFolderView view = JdbcFolderView.of(connect(place).allowingStandby(), name(place));
+        try (view) {
+            CopyTransaction transaction = (CopyTransaction) new JdbcSharedStoreLocator().read(place);
+            return view.through(new JdbcFolderView.Queries() {
+                @Override
+                public <T> T run(Sql.Work<T> query) {
+                    return transaction.run("read the store", query);
+                }
+
+                @Override
+                public void close() {
+                    transaction.close();
+                }
+            });
+        }
     }
 
     @Override

@@ -18,12 +18,31 @@ import java.util.List;
 /** A read-only view of a folder in a database. The view takes no lease, so another process may have the folder open. */
 public final class JdbcFolderView extends ReadFolder {
     private final String place;
-    private final Database database;
+    private final Queries queries;
     private final Pieces pieces;
 
-    private JdbcFolderView(String place, Database database, long folder) {
+    /** Runs the queries of a view. */
+    public interface Queries {
+        <T> T run(Sql.Work<T> query) throws IOException;
+
+        void close();
+    }
+
+    private record AutoCommitted(Database database) implements Queries {
+        @Override
+        public <T> T run(Sql.Work<T> query) throws IOException {
+            return database.execute((connection, again) -> query.run(connection));
+        }
+
+        @Override
+        public void close() {
+            database.close();
+        }
+    }
+
+    private JdbcFolderView(String place, Queries queries, long folder) {
         this.place = place;
-        this.database = database;
+        this.queries = queries;
         this.pieces = new Pieces(folder);
     }
 
@@ -47,7 +66,7 @@ public final class JdbcFolderView extends ReadFolder {
                 throw new StoreException(
                         "There is no store " + name + " in " + database + "." + instead(database), null);
             }
-            found = new JdbcFolderView(place, database, folder);
+            found = new JdbcFolderView(place, new AutoCommitted(database), folder);
             return found;
         } catch (IOException e) {
             throw new StoreException("Cannot read the store in " + place + ": " + e.getMessage() + ".", e);
@@ -56,6 +75,11 @@ public final class JdbcFolderView extends ReadFolder {
                 database.close();
             }
         }
+    }
+
+    /** Returns another view of the same folder, such as one within a transaction. It closes its queries. */
+    public JdbcFolderView through(Queries other) {
+        return new JdbcFolderView(place, other, pieces.folder());
     }
 
     private static String instead(Database database) throws IOException {
@@ -90,7 +114,7 @@ public final class JdbcFolderView extends ReadFolder {
     }
 
     private List<FileRow> rows() throws IOException {
-        return database.execute((connection, again) -> FileRow.all(connection, pieces.folder()));
+        return queries.run(connection -> FileRow.all(connection, pieces.folder()));
     }
 
     private FileRow row(String name) throws IOException {
@@ -102,7 +126,7 @@ public final class JdbcFolderView extends ReadFolder {
 
     @Override
     public void close() {
-        database.close();
+        queries.close();
     }
 
     @Override
@@ -125,9 +149,8 @@ public final class JdbcFolderView extends ReadFolder {
         public int read(long position, ByteBuffer into) throws IOException {
             int length = (int) Math.max(0, Math.min(into.remaining(), row.size() - position));
             if (length > 0) {
-                into.put(database.<byte[]>execute(
-                        (connection, again) -> pieces.read(connection, row.number(), position, length)));
-                if (!database.<Boolean>execute((connection, again) -> pieces.isThere(connection, row.number()))) {
+                into.put(queries.<byte[]>run(connection -> pieces.read(connection, row.number(), position, length)));
+                if (!queries.<Boolean>run(connection -> pieces.isThere(connection, row.number()))) {
                     throw new NoSuchFileException(row.name());
                 }
             }

@@ -46,6 +46,11 @@ public interface FolderLocator {
      */
     Folder look(String place);
 
+    /** As {@link #look}, but shows the files as of one moment until the folder is closed, if the location allows that. */
+    default Folder snapshot(String place) {
+        return look(place);
+    }
+
     /**
      * Opens a folder for writing, and creates it if necessary.
      *
