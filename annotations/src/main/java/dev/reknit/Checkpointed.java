@@ -138,6 +138,27 @@ public @interface Checkpointed {
      */
     boolean recoverFinals() default false;
 
+    /**
+     * On a class: whether a field that was added to any class of the state gets the value of its initializer, in the
+     * objects that were saved without it. By default, such a field is null, 0 or false, unless it is final.
+     *
+     * <pre>{@code
+     * @Checkpointed(initializeAddedFields = true)
+     * class Shop {
+     *     private final List<Order> orders = new ArrayList<>();
+     * }
+     *
+     * class Order {
+     *     private Map<String, String> labels = new HashMap<>();      // added: empty in old orders
+     * }
+     * }</pre>
+     *
+     * <p>Recovery commits the new values, so later starts and other processes see the same ones. An initializer that has
+     * a branch, or uses {@code this} or a parameter, does not run, and a warning names its field. The constructor of a
+     * replicated or {@link Redundant} object rejects this attribute, since each replica would compute its own values.
+     */
+    boolean initializeAddedFields() default false;
+
     /** On a class: how {@link Journaled} calls are logged. */
     JournalMode journal() default JournalMode.AUTO;
 

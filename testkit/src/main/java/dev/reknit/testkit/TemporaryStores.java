@@ -19,7 +19,11 @@ final class TemporaryStores implements AutoCloseable {
 
     TemporaryStores(Environment environment) {
         stores = Stores.of(environment);
-        stores.redirect(settings -> folders.computeIfAbsent(settings.name(), any -> create()));
+        stores.redirect(settings -> folder(settings.name()));
+    }
+
+    Path folder(String store) {
+        return folders.computeIfAbsent(store, any -> create());
     }
 
     private static Path create() {

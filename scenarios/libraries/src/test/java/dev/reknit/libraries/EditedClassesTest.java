@@ -157,7 +157,7 @@ class EditedClassesTest {
         List<String> output = second.runDespiteErrors(MAIN);
 
         assertThat(output).startsWith("[paid 7]", "Id[tags=[], n=1] Id[tags=[t], n=5]", "null");
-        assertThat(output.get(3)).contains("Tasks.open has the type java.util.List", "java.util.HashSet", "old type");
+        assertThat(output.get(3)).as("added again to the converted list").isEqualTo("true");
         assertThat(output.subList(4, 7)).containsOnly("2");
         assertThat(output.get(7)).contains("Refused was not constructed", "Refused.failure");
         assertThat(output.get(8)).isEqualTo("2");

@@ -12,6 +12,7 @@ import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.rewrite.Encoded;
 import dev.reknit.weaver.rewrite.Limits;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -153,24 +154,35 @@ final class SavedMembers {
     }
 
     /**
-     * Generates methods that evaluate field initializers. Recovery calls them for final fields that a stored object
+     * Generates methods that evaluate field initializers. Recovery calls them for fields that a stored object
      * lacks, and for comparators.
      */
     private void initializers(Set<String> named, UnaryOperator<MethodVisitor> creations) {
-        Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
+        Map<String, Initializer> defaults = new HashMap<>();
+        Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index, defaults);
         listInitialized(initializers);
         for (FieldModel each : saved.fields()) {
             Initializer initializer = initializers.get(each.name());
             if (initializer != null && (named.contains(each.name()) || (each.isFinal() && saved.classes() == null))) {
-                int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
-                MethodVisitor code = creations.apply(
-                        method(access, Marks.PREFIX + "initial$" + each.name(), "()" + each.descriptor()));
-                initializer.writeValue(code);
-                code.visitInsn(Type.getType(each.descriptor()).getOpcode(Opcodes.IRETURN));
-                code.visitMaxs(initializer.stack(), 0);
-                code.visitEnd();
+                initializer("initial$", each, initializer, creations);
+            }
+            // The runtime takes an "initial" method for the value that every constructor leaves in the field.
+            Initializer first = each.isFinal() || saved.classes() != null ? null : defaults.get(each.name());
+            if (first != null && (initializer == null || !UnwovenClasses.isReset(first))) {
+                initializer("default$", each, first, creations);
             }
         }
+    }
+
+    private void initializer(
+            String kind, FieldModel field, Initializer initializer, UnaryOperator<MethodVisitor> creations) {
+        int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
+        MethodVisitor code =
+                creations.apply(method(access, Marks.PREFIX + kind + field.name(), "()" + field.descriptor()));
+        initializer.writeValue(code);
+        code.visitInsn(Type.getType(field.descriptor()).getOpcode(Opcodes.IRETURN));
+        code.visitMaxs(initializer.stack(), 0);
+        code.visitEnd();
     }
 
     /** Lists the fields to which a constructor gives a value of its own, so that recovery can report them as unset. */

@@ -76,19 +76,10 @@ public final class ConstructorValues {
     private static final Serializer WITH_FALLBACK = new Named(Shape.parse(
             FIELDS + "\n=fallbackOwner Ljava/lang/String;\n=fallbackField Ljava/lang/String;\n=fallbackIndex I"));
 
-    private static final ClassValue<Map<String, Method>> INITIALIZERS = new ClassValue<>() {
-        @Override
-        protected Map<String, Method> computeValue(Class<?> type) {
-            Map<String, Method> methods = new HashMap<>();
-            OpenPackages.share(type);
-            for (Method each : type.getDeclaredMethods()) {
-                if (each.getName().startsWith(INITIAL) && each.trySetAccessible()) {
-                    methods.put(each.getName().substring(INITIAL.length()), each);
-                }
-            }
-            return methods;
-        }
-    };
+    private static final Initializers INITIALIZERS = new Initializers(INITIAL);
+
+    /** The initializers of non-final fields, whose values a constructor may overwrite. */
+    private static final Initializers DEFAULTS = new Initializers("reknit$default$");
 
     /** The fields of a class that have received a named value. */
     private static final ClassValue<Set<String>> NAMED_FIELDS = new ClassValue<>() {
@@ -113,6 +104,26 @@ public final class ConstructorValues {
             return types == null
                     || ComparatorConstants.isConstant(name)
                     || (hasInitializer ? types.named(name.owner) != null : !to.isForCall() && types.isRoot(name.owner));
+        }
+    }
+
+    private static final class Initializers extends ClassValue<Map<String, Method>> {
+        private final String prefix;
+
+        Initializers(String prefix) {
+            this.prefix = prefix;
+        }
+
+        @Override
+        protected Map<String, Method> computeValue(Class<?> type) {
+            Map<String, Method> methods = new HashMap<>();
+            OpenPackages.share(type);
+            for (Method each : type.getDeclaredMethods()) {
+                if (each.getName().startsWith(prefix) && each.trySetAccessible()) {
+                    methods.put(each.getName().substring(prefix.length()), each);
+                }
+            }
+            return methods;
         }
     }
 
@@ -493,22 +504,31 @@ public final class ConstructorValues {
         }
     }
 
-    /**
-     * Initializes a final field that the stored object lacks with the value of the field's initializer, if the
-     * initializer needs no argument.
-     */
+    /** Gives a field that the stored object lacks the value of its initializer, if that can run alone. */
     @Internal
     public static void initialize(Field field, Object holder) {
-        if (INITIALIZERS.get(field.getDeclaringClass()).containsKey(field.getName())) {
-            Instances.set(field, holder, evaluate(field.getDeclaringClass(), field.getName()));
+        if (canInitialize(field)) {
+            Instances.set(field, holder, evaluate(initializers(field), field.getDeclaringClass(), field.getName()));
         }
     }
 
-    private static @Nullable Object evaluate(Class<?> owner, String field) {
+    /** Returns whether a field has an initializer that needs neither its object nor an argument. */
+    @Internal
+    public static boolean canInitialize(Field field) {
+        return Saveable.class.isAssignableFrom(field.getDeclaringClass())
+                && initializers(field).get(field.getDeclaringClass()).containsKey(field.getName());
+    }
+
+    private static Initializers initializers(Field field) {
+        return Modifier.isFinal(field.getModifiers()) ? INITIALIZERS : DEFAULTS;
+    }
+
+    private static @Nullable Object evaluate(Initializers methods, Class<?> owner, String field) {
         try {
-            Object value =
-                    Objects.requireNonNull(INITIALIZERS.get(owner).get(field)).invoke(null);
-            assigned(value, owner, field);
+            Object value = Objects.requireNonNull(methods.get(owner).get(field)).invoke(null);
+            if (!all(value).isEmpty()) {
+                assigned(value, owner, field);
+            }
             return value != null && value.getClass() == Object.class ? new Monitor() : value;
         } catch (ReflectiveOperationException failure) {
             Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
@@ -535,7 +555,8 @@ public final class ConstructorValues {
                 return constructed;
             }
             if (INITIALIZERS.get(level).containsKey(each.getName())) {
-                constructed = indexed(evaluate(level, each.getName()), types).get(name.index);
+                constructed = indexed(evaluate(INITIALIZERS, level, each.getName()), types)
+                        .get(name.index);
                 if (constructed != null) {
                     return constructed;
                 }
@@ -609,7 +630,10 @@ public final class ConstructorValues {
                                         ? ", which no longer exists"
                                         : ", which the constructor no longer sets")
                                 + ". Restore the field, or annotate its replacement with @FormerNames(\""
-                                + name.owner + '.' + name.field + "\").");
+                                + (ComparatorConstants.isConstant(name)
+                                        ? name.field
+                                                + "\") if that is in the same class. If it has moved, keep a constant with the old name that refers to it."
+                                        : name.owner + '.' + name.field + "\")."));
             }
             if (ComparatorConstants.isConstant(name)) {
                 if (!(Serializers.of(value.getClass()) instanceof RefusedSerializer)) {

@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.internal.Internal;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -167,6 +168,11 @@ public final class GraphDecoding {
             }
         }
         return numbers;
+    }
+
+    @Internal
+    public ObjectLoader loader() {
+        return loader;
     }
 
     StoredGraph stored() {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
@@ -141,6 +142,13 @@ public final class StateTypes {
     public boolean mayHaveConstructed(ConstructorValues.Name name, Object token) {
         Map<ConstructorValues.Name, Object> known = constructed;
         return known == null || known.get(name) == token;
+    }
+
+    /** Returns whether the durable class sets {@link Checkpointed#initializeAddedFields}. */
+    @Internal
+    public boolean initializesAddedFields() {
+        Checkpointed declared = root == null ? null : root.getAnnotation(Checkpointed.class);
+        return declared != null && declared.initializeAddedFields();
     }
 
     /** Returns whether a name is that of the durable class, or of one of its superclasses. */

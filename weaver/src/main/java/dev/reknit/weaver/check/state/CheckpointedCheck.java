@@ -29,6 +29,7 @@ public final class CheckpointedCheck implements Check {
             "keep",
             "recover",
             "recoverFinals",
+            "initializeAddedFields",
             "journal",
             "onDivergence");
 

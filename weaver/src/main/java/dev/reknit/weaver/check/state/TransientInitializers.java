@@ -48,6 +48,9 @@ public final class TransientInitializers {
     private final List<Map<String, Initializer>> constructors = new ArrayList<>();
     private final Set<String> excluded = new HashSet<>();
 
+    /** The fields that at least one constructor assigns only once. */
+    private final Set<String> assignedOnce = new HashSet<>();
+
     /**
      * Whether this instance looks for the initializers of saved fields, which may run any code but must not use the
      * object.
@@ -75,6 +78,20 @@ public final class TransientInitializers {
         return new TransientInitializers(type, index, true).find();
     }
 
+    /**
+     * As {@link #ofSaved(ClassModel, ClassIndex)}.
+     *
+     * @param defaults receives those initializers, and also the ones whose value some constructors overwrite, but not all
+     */
+    public static Map<String, Initializer> ofSaved(
+            ClassModel type, ClassIndex index, Map<String, Initializer> defaults) {
+        TransientInitializers search = new TransientInitializers(type, index, true);
+        Map<String, Initializer> found = search.find();
+        search.excluded.removeAll(search.assignedOnce);
+        defaults.putAll(search.common());
+        return found;
+    }
+
     private boolean isAllowed(String owner) {
         return ofSaved || PURE.matcher(owner).matches();
     }
@@ -84,6 +101,10 @@ public final class TransientInitializers {
                 index,
                 type.name(),
                 each -> each.startsWith("<init>") ? new Constructor() : ofSaved ? null : new Method());
+        return common();
+    }
+
+    private Map<String, Initializer> common() {
         Map<String, Initializer> found = new LinkedHashMap<>();
         if (!constructors.isEmpty()) {
             constructors.get(0).forEach((field, initializer) -> {
@@ -147,6 +168,7 @@ public final class TransientInitializers {
     /** Collects the instructions after each {@code aload_0}, until one of them is not allowed in an initializer. */
     private final class Constructor extends MethodVisitor {
         private final Map<String, Initializer> assigned = new LinkedHashMap<>();
+        private final Set<String> overwritten = new HashSet<>();
         private final List<Instruction> code = new ArrayList<>();
         private final Set<Label> skippedTo = new HashSet<>();
         private final Set<Label> passed = new HashSet<>();
@@ -215,6 +237,7 @@ public final class TransientInitializers {
                 reset();
             } else {
                 if (own && (!ofSaved || opcode == Opcodes.PUTFIELD)) {
+                    overwritten.add(name);
                     excluded.add(name);
                 }
                 reject();
@@ -335,6 +358,11 @@ public final class TransientInitializers {
         public void visitEnd() {
             if (!delegates) {
                 constructors.add(assigned);
+                for (String each : assigned.keySet()) {
+                    if (!overwritten.contains(each)) {
+                        assignedOnce.add(each);
+                    }
+                }
             }
         }
     }

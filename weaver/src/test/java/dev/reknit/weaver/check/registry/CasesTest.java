@@ -75,6 +75,7 @@ class CasesTest {
     private static final Set<String> FREE = Set.of(
             "Atomic.arguments",
             "BackedUp.exclude",
+            "Checkpointed.initializeAddedFields",
             "Checkpointed.journal",
             "Checkpointed.onDivergence",
             "Checkpointed.recoverFinals",

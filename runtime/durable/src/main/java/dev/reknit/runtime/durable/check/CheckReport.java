@@ -32,6 +32,7 @@ public final class CheckReport {
         private final Set<String> texts = new LinkedHashSet<>();
         private long objects;
         private long lastCounted = -1;
+        private boolean hasFailing;
 
         private Item(Difference first, @Nullable Identity example, boolean isAccepted) {
             this.first = first;
@@ -40,7 +41,7 @@ public final class CheckReport {
         }
 
         public boolean fails() {
-            return first.effect().failsCheck() && !isAccepted;
+            return hasFailing && !isAccepted;
         }
 
         public Map<String, Object> asMap() {
@@ -89,6 +90,7 @@ public final class CheckReport {
     private Item add(Difference difference, @Nullable Identity example) {
         Item item = items.computeIfAbsent(
                 difference.name(), name -> new Item(difference, example, accepted.contains(name)));
+        item.hasFailing |= difference.fails();
         if (item.texts.size() < MAX_TEXTS) {
             item.texts.add(difference.text());
         }

@@ -9,6 +9,7 @@ import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.encoding.CallDecoding;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.read.ReadDifferences;
 import dev.reknit.runtime.encoding.read.ReadRehearsal;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.types.Difference;
@@ -87,8 +88,7 @@ final class ObjectCheck {
             if (!collapsed.isEmpty()) {
                 report(
                         type.onDivergence() == OnDivergence.REFUSE ? Effect.REJECTED : Effect.UNREAD,
-                        "Entries of a " + String.join(", ", collapsed) + " are lost, because their keys are equal now"
-                                + " or are not found. Restore the former equals, hashCode or comparator.");
+                        ReadDifferences.describeCollapsed(collapsed));
             }
         }
         return newer.position();
@@ -173,8 +173,7 @@ final class ObjectCheck {
                 Effect.REJECTED,
                 failure.getMessage()
                         + (failure.getCause() instanceof NullPointerException
-                                ? " If that code reads a field that only the constructor of a durable class sets, it"
-                                        + " fails only in this check."
+                                ? " If that code reads a field that only the constructor of a durable class sets, or another durable object, it fails only in this check. SavedStore.assertRecovers runs the constructors."
                                 : ""));
     }
 

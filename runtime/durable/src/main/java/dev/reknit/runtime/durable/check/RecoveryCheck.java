@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecoveryCheck {
     /** The name of the objects in which the workflow extension keeps its runs. */
-    private static final String RUNS = "reknit.runs";
+    static final String RUNS = "reknit.runs";
 
     private final Claimants claimants;
     private final CheckReport report;
@@ -99,7 +99,7 @@ public final class RecoveryCheck {
         report.add(stored, found != null ? found : Set.of(unclaimed(stored.name(), objection)));
     }
 
-    private static boolean isRejected(Set<Difference> found) {
+    static boolean isRejected(Set<Difference> found) {
         return found.stream().anyMatch(each -> each.effect() == Effect.REJECTED);
     }
 
@@ -128,7 +128,7 @@ public final class RecoveryCheck {
         }
     }
 
-    private static Difference unclaimed(String name, @Nullable String objection) {
+    static Difference unclaimed(String name, @Nullable String objection) {
         if (name.equals(RUNS)) {
             return uncheckedRuns();
         }

@@ -1,10 +1,15 @@
 package dev.reknit.runtime.durable.context;
 
+import dev.reknit.runtime.encoding.GraphDecoding;
+
 /**
  * An optional feature that follows the life cycle of one durable object, such as its outboxes or its replicas. It is
  * {@linkplain ObjectContext#extend added} before the object is recovered. Every method does nothing by default.
  */
 public interface ObjectExtension {
+    /** Called when the object has received its saved state, before pending calls are replayed. */
+    default void decoded(GraphDecoding state) {}
+
     /**
      * Called when the object has been recovered, and accepts calls. The caller holds its lock.
      *

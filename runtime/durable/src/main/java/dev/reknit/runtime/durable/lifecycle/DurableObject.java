@@ -41,6 +41,8 @@ public final class DurableObject {
     /** The names that the state was stored under before. Guarded by the object's lock. */
     private List<String> formerNames = List.of();
 
+    private volatile boolean hasInitializedFields;
+
     /**
      * Assembles the layers of an object whose constructor is about to return.
      *
@@ -106,9 +108,10 @@ public final class DurableObject {
             });
             if (!context.store().storage().isStandby()) {
                 store.recordFormerNames(context, formerNames);
-                if (recovery.hasReplayed() && !calls.replaysCalls()) {
+                hasInitializedFields = recovery.hasInitializedFields();
+                if (hasInitializedFields || (recovery.hasReplayed() && !calls.replaysCalls())) {
                     // Committing the whole state ensures that the commands of an earlier journal mode are never
-                    // replayed again.
+                    // replayed again, and that the initializers of added fields never run again.
                     calls.commitWholeState();
                 }
             }
@@ -194,6 +197,11 @@ public final class DurableObject {
 
     private void shareLock() {
         ((Tracked) Objects.requireNonNull(context.object())).reknit$lock(context.lock());
+    }
+
+    /** Returns whether recovery has written the values of added fields, which a shared store still has to commit. */
+    public boolean hasInitializedFields() {
+        return hasInitializedFields;
     }
 
     public ObjectContext context() {

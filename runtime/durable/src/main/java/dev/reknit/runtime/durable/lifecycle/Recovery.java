@@ -5,6 +5,7 @@ import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.LoggedCheckpoints;
@@ -274,6 +275,12 @@ public final class Recovery implements ReplayListener {
         }
     }
 
+    /** Returns whether added fields may have got values that have to be saved, also in replayed arguments. */
+    boolean hasInitializedFields() {
+        return (decoding != null && decoding.loader().hasInitializedFields)
+                || (replayed && object.types().initializesAddedFields());
+    }
+
     /** Returns whether commands were replayed. */
     boolean hasReplayed() {
         return replayed;
@@ -283,6 +290,9 @@ public final class Recovery implements ReplayListener {
         GraphDecoding decoding = Objects.requireNonNull(this.decoding);
         decoding.fill(self, newest.isAny() ? newest.root() : baseRoot);
         objects = decoding::find;
+        for (ObjectExtension each : object.extensions()) {
+            each.decoded(decoding);
+        }
         reportCollapsed(decoding.collapsed());
         reportUnknown(decoding.unknownFields());
         reportFinal(decoding.differingFinalFields());

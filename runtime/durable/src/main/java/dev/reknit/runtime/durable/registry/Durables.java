@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.registry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.commands.CommandJournal;
@@ -27,6 +28,7 @@ import dev.reknit.runtime.store.Stores;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,7 @@ public final class Durables {
     private boolean closesWithStores;
 
     private volatile boolean isDetached;
+    private volatile @Nullable Consumer<DurableObject> observer;
 
     private Durables(Environment environment) {
         this.environment = environment;
@@ -61,6 +64,9 @@ public final class Durables {
     public void constructed(Object self, DurableClass type) {
         if (!isDetached && !StandIn.takes(self, type)) {
             hazards.check(type.type(), homes.isReplicated(type));
+            if (homes.isReplicated(type)) {
+                checkReplicable(type);
+            }
             admit(new NewObject(self, type, type.identityOf(self)));
         }
     }
@@ -72,8 +78,22 @@ public final class Durables {
                     + " keeps a replica on each machine already; remove @Redundant from the class");
         }
         hazards.check(type.type(), false);
+        checkReplicable(type);
         Object primary = replicas.primary().self();
         admit(new NewObject(primary, type, type.identityOf(primary), false, replicas::begin));
+    }
+
+    private static void checkReplicable(DurableClass type) {
+        if (type.type().getAnnotation(Checkpointed.class).initializeAddedFields()) {
+            throw new IllegalStateException(
+                    type.type().getName()
+                            + " has replicas, each of which would run the initializers of added fields by itself; remove initializeAddedFields from @Checkpointed, and set such fields in a journaled method");
+        }
+    }
+
+    /** Passes each new object to an observer before its recovery, and opens no outboxes. For tests of a recovery. */
+    public void observe(Consumer<DurableObject> to) {
+        observer = to;
     }
 
     /** From now on, new objects join no store. For tools that run the static initializers of an application. */
@@ -109,6 +129,7 @@ public final class Durables {
         boolean replicated = homes.isReplicated(type);
         if (replicated) {
             hazards.check(type.type(), true);
+            checkReplicable(type);
         }
         if (identity != null && homes.of(type).admit(new NewObject(self, type, identity, true, null)) == null) {
             return;
@@ -150,7 +171,12 @@ public final class Durables {
                 store,
                 from -> type.types().with(new References(this, from)),
                 logsEffects ? RedoJournal::new : CommandJournal::new);
-        OutboxExtension.install(durable);
+        Consumer<DurableObject> observing = observer;
+        if (observing == null) {
+            OutboxExtension.install(durable);
+        } else {
+            observing.accept(durable);
+        }
         return durable;
     }
 

@@ -189,6 +189,9 @@ final class DeferredContents {
                 fillAgain(each, true);
             }
         }
+        if (graph.conversions != null) {
+            Arrays.stream(wrong).forEach(graph.conversions::lostElements);
+        }
         Arrays.stream(wrong)
                 .forEach(each -> broken.accept(stored.typeOf(each).descriptor.name()));
         filled.clear();

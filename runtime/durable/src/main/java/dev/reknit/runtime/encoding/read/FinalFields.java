@@ -28,6 +28,7 @@ import java.lang.reflect.Modifier;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +97,50 @@ final class FinalFields {
                 });
             }
         }
+    }
+
+    /** Searches the references that instantiation needs; {@code asDeclared} omits fields that are no longer final. */
+    static boolean isInCycle(ObjectLoader graph, int slot, boolean asDeclared) {
+        StoredGraph stored = graph.stored();
+        BitSet seen = new BitSet();
+        Deque<Integer> ahead = new ArrayDeque<>(List.of(slot));
+        for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
+            LongConsumer follow = number -> {
+                int to = stored.slot(number);
+                if (stored.slots().objects[to] == null && !seen.get(to)) {
+                    seen.set(to);
+                    ahead.add(to);
+                }
+            };
+            StoredClass type = stored.typeOf(next);
+            if (asDeclared && ResolvedClass.of(type).serializer(graph.types()) instanceof SaveableSerializer woven) {
+                forEach(
+                        woven,
+                        type,
+                        stored.input(next),
+                        graph,
+                        (field, saved, in) -> stored.scan().skip(saved.letter(), in, follow));
+            } else {
+                stored.scan().made(type, stored.input(next), follow);
+            }
+        }
+        return seen.get(slot);
+    }
+
+    /** Reads the key in an embedded copy of a durable object; null if its class has none. */
+    static @Nullable String key(ObjectLoader graph, int slot, StoredClass type, Class<?> declared) {
+        Field keyField = SaveableSerializer.keyField(declared);
+        Object key = null;
+        StateReader.Place place = graph.enter(slot, -1);
+        for (Shape.Field each : type.fields()) {
+            if (keyField != null && each.name().equals(keyField.getName())) {
+                key = graph.reader.boxed(each.letter());
+                break;
+            }
+            graph.stored().scan().skip(each.letter(), graph.reader, null);
+        }
+        graph.reader.goBack(place);
+        return key == null ? null : key instanceof Enum<?> constant ? constant.name() : key.toString();
     }
 
     /** Receives a final field, with an input that is positioned at its saved value. */
@@ -221,7 +267,7 @@ final class FinalFields {
      * Returns whether a field differs from its saved value. Also compares the string forms, since numbers may have been
      * widened, and not all values define {@code equals}.
      */
-    private static boolean differs(Field field, Object there, StateReader in, char letter) {
+    static boolean differs(Field field, Object there, StateReader in, char letter) {
         try {
             field.setAccessible(true);
             Object now = field.get(there);

@@ -22,6 +22,7 @@ import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.types.AddedFields;
 import dev.reknit.runtime.encoding.types.CopiedComponent;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
@@ -31,18 +32,16 @@ import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.internal.Host;
 import java.lang.reflect.Field;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +69,7 @@ public final class ObjectLoader implements ReadContext {
     private final BitSet underWay = new BitSet();
 
     /** The slots whose objects were created by application constructors, and are only refilled. */
-    private final BitSet given = new BitSet();
+    final BitSet given = new BitSet();
 
     private final EagerObjects eager = new EagerObjects(stored);
     private final LoadOrder order = new LoadOrder(this, stored, eager, underWay);
@@ -105,6 +104,16 @@ public final class ObjectLoader implements ReadContext {
     private final BitSet opaque = new BitSet(0);
 
     private final UnknownParts unknown;
+
+    /** Null until a field with another type is read. */
+    @Nullable
+    ConvertedCollections conversions;
+
+    /** The static fields that the state refers to by name. */
+    final Set<Field> constants = new HashSet<>(0);
+
+    /** Whether {@link AddedFields} applies to any object, so that the state has values which the store lacks. */
+    public boolean hasInitializedFields;
 
     /** Null unless the objects are read only to check them. */
     private final @Nullable ReadRehearsal rehearsal;
@@ -203,6 +212,7 @@ public final class ObjectLoader implements ReadContext {
         lenientSlots.clear();
         opaque.clear();
         unknown.clear();
+        conversions = null;
         hasSkippedField = false;
         lenient = false;
         order.clear();
@@ -299,34 +309,7 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public boolean isInFinalCycle(int slot) {
-        return isInCycle(slot, false) && isInCycle(slot, true);
-    }
-
-    /** Searches the references that instantiation needs; {@code asDeclared} omits fields that are no longer final. */
-    private boolean isInCycle(int slot, boolean asDeclared) {
-        BitSet seen = new BitSet();
-        Deque<Integer> ahead = new ArrayDeque<>(List.of(slot));
-        for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
-            LongConsumer follow = number -> {
-                int to = stored.slot(number);
-                if (slots.objects[to] == null && !seen.get(to)) {
-                    seen.set(to);
-                    ahead.add(to);
-                }
-            };
-            StoredClass type = stored.typeOf(next);
-            if (asDeclared && ResolvedClass.of(type).serializer(types) instanceof SaveableSerializer woven) {
-                FinalFields.forEach(
-                        woven,
-                        type,
-                        stored.input(next),
-                        this,
-                        (field, saved, in) -> stored.scan().skip(saved.letter(), in, follow));
-            } else {
-                stored.scan().made(type, stored.input(next), follow);
-            }
-        }
-        return seen.get(slot);
+        return FinalFields.isInCycle(this, slot, false) && FinalFields.isInCycle(this, slot, true);
     }
 
     @Override
@@ -397,7 +380,21 @@ public final class ObjectLoader implements ReadContext {
      */
     @Override
     public @Nullable Object referred(long number) {
+        if (conversions != null) {
+            conversions.checkReference(stored.slot(number));
+        }
         return withoutEager == depth && eager.isMadeWith(stored.slot(number)) ? null : object(number);
+    }
+
+    @Override
+    public @Nullable Object retyped(StateReader in, String field, String descriptor) {
+        conversions = conversions == null ? new ConvertedCollections(this) : conversions;
+        return conversions.take(in, field, descriptor);
+    }
+
+    @Override
+    public void constant(Field field) {
+        constants.add(field);
     }
 
     /** Returns the object with a number, and creates it if necessary. Its contents may not be loaded yet. */
@@ -460,21 +457,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Resolves an embedded copy of a durable object to the live object, using the key stored in the copy. */
     private Object owner(int slot, StoredClass type, Class<?> declared) {
-        Field keyField = SaveableSerializer.keyField(declared);
-        Object key = null;
-        StateReader.Place place = enter(slot, -1);
-        for (Shape.Field each : type.fields()) {
-            if (keyField != null && each.name().equals(keyField.getName())) {
-                key = reader.boxed(each.letter());
-                break;
-            }
-            stored.scan().skip(each.letter(), reader, null);
-        }
-        reader.goBack(place);
-        Object owner = types.owners()
-                .find(
-                        declared,
-                        key == null ? null : key instanceof Enum<?> constant ? constant.name() : key.toString());
+        Object owner = types.owners().find(declared, FinalFields.key(this, slot, type, declared));
         if (rehearsal == null) {
             refill(slots.number(slot), owner);
         } else {
@@ -521,7 +504,7 @@ public final class ObjectLoader implements ReadContext {
         }
         recovered.forEach(Settling::recovered);
         for (int i = evolved.nextSetBit(0); i >= 0; i = evolved.nextSetBit(i + 1)) {
-            ResolvedClass.of(typeOf(i)).reportUnset(Objects.requireNonNull(slots.objects[i]));
+            ResolvedClass.of(typeOf(i)).reportUnset(Objects.requireNonNull(slots.objects[i]), types);
         }
     }
 
@@ -585,6 +568,7 @@ public final class ObjectLoader implements ReadContext {
         } else {
             serializer.load(made, reader);
         }
+        hasInitializedFields |= reader.isMapped() && AddedFields.initialize(serializer, made, given.get(slot), reader);
         if (serializer instanceof FieldsSerializer) {
             libraryTables.add(made);
         }
@@ -614,6 +598,7 @@ public final class ObjectLoader implements ReadContext {
         Serializer serializer = formNow(slot, made);
         List<Piece> more = stored.pieces(slot);
         int index = count;
+        ListOfKeys keys = null;
         lenient = lenientSlots.get(slot);
         StateReader.Place place = reader.leave();
         for (int i = from; i < more.size(); i++) {
@@ -624,7 +609,8 @@ public final class ObjectLoader implements ReadContext {
             if (piece.kind() == DescriptorTable.MORE) {
                 index = fill(slot, made, serializer, index);
             } else if (!reader.mustWaitForChanges(stored.typeOf(slot).descriptor)) {
-                serializer.change(made, reader);
+                keys = keys == null && made instanceof List<?> list ? new ListOfKeys(list) : keys;
+                serializer.change(keys == null ? made : keys.set, reader);
             }
             int reached = reader.at;
             boolean waits = reader.takeWaiting();
@@ -635,6 +621,12 @@ public final class ObjectLoader implements ReadContext {
             }
         }
         lenient = false;
+        if (keys != null) {
+            keys.copyToList();
+        }
+        if (conversions != null) {
+            conversions.filled(slot);
+        }
     }
 
     /**
@@ -661,8 +653,7 @@ public final class ObjectLoader implements ReadContext {
     int empty(int slot) {
         Object made = Objects.requireNonNull(slots.objects[slot]);
         formNow(slot, made).clear(made);
-        ByteInput in = stored.input(slot);
-        in.at = slots.starts[slot];
+        ByteInput in = stored.atFields(slot);
         stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
         return in.at;
     }

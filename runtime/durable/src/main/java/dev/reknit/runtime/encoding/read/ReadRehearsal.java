@@ -3,7 +3,6 @@ package dev.reknit.runtime.encoding.read;
 import dev.reknit.Checkpointed;
 import dev.reknit.Key;
 import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
@@ -22,7 +21,6 @@ import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
 import dev.reknit.runtime.encoding.types.ElementTypes;
-import dev.reknit.runtime.encoding.types.FieldDifferences;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.ResolvedType;
@@ -51,7 +49,7 @@ public final class ReadRehearsal {
     private static final Difference ASSUMPTION = new Difference(
             Effect.UNCHECKED,
             "constructors",
-            "They are assumed to put objects like the stored ones into final fields.");
+            "They are assumed to put objects like the stored ones into final fields. SavedStore.assertRecovers tests that.");
 
     private final ObjectLoader graph;
     private final StoredGraph stored;
@@ -297,23 +295,6 @@ public final class ReadRehearsal {
 
     /** Reports how the classes that have been read so far differ from the stored ones. */
     public void reportClasses() {
-        stored.classes().forEach(each -> FieldDifferences.ofClass(each, graph.types(), to));
-        Set<Class<?>> seen = new HashSet<>();
-        Set<StoredClass> examined = new HashSet<>();
-        for (int i = 0; i < stored.slots().count(); i++) {
-            Object made = stored.slots().objects[i];
-            if (made == null || !Settling.concerns(made)) {
-                continue;
-            }
-            if (seen.add(made.getClass()) && Settling.of(made.getClass()).asks()) {
-                to.accept(new Difference(
-                        Effect.UNCHECKED, made.getClass().getName(), "Its @AfterRecovery methods were not called."));
-            }
-            if (graph.isFromRecord(i)
-                    && ResolvedClass.of(stored.typeOf(i)).mapping() != null
-                    && examined.add(stored.typeOf(i))) {
-                FieldDifferences.ofObject(stored.typeOf(i), graph.types(), made, to);
-            }
-        }
+        new ReadDifferences(graph, to).report(false);
     }
 }

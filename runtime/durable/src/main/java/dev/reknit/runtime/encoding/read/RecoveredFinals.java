@@ -8,7 +8,6 @@ import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
-import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Form;
@@ -390,7 +389,7 @@ final class RecoveredFinals {
             return false;
         }
         if (there.getClass().isArray()) {
-            return atFields(slot).signedInt() == Array.getLength(there);
+            return stored.atFields(slot).signedInt() == Array.getLength(there);
         }
         if (!saved.isFixed() || (saved.fields().isEmpty() && saved.contents() == Contents.NONE)) {
             return true;
@@ -415,13 +414,7 @@ final class RecoveredFinals {
     /** Returns whether the collection behind a constructed view can be filled with the one behind the saved view. */
     private boolean canFillBehind(int view, @Nullable Object shown) {
         List<Long> saved = new ArrayList<>(1);
-        stored.scan().made(stored.typeOf(view), atFields(view), saved::add);
+        stored.scan().made(stored.typeOf(view), stored.atFields(view), saved::add);
         return saved.size() == 1 && canFill(stored.slot(saved.get(0)), shown);
-    }
-
-    private ByteInput atFields(int slot) {
-        ByteInput in = stored.input(slot);
-        in.at = stored.slots().starts[slot];
-        return in;
     }
 }

@@ -411,6 +411,13 @@ public final class StoredGraph {
         return new ByteInput(parts.get(slots.parts[slot]), slots.places[slot], slots.ends[slot]);
     }
 
+    /** Returns an input over the newest record of an object, at its first field. */
+    public ByteInput atFields(int slot) {
+        ByteInput in = input(slot);
+        in.at = slots.starts[slot];
+        return in;
+    }
+
     public ByteInput input(Piece piece) {
         return new ByteInput(parts.get(piece.part), piece.from, piece.to);
     }

@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of one object whose class has changed since it was written. Not thread-safe. */
 public final class ChangedFields {
+    /** The remedy for a saved object that the type of its field no longer accepts. */
+    public static final String REMEDY =
+            "Give the field its old type again, or a common supertype, such as Collection for Set and List; or add a field of the new type, and fill it in an @AfterRecovery method.";
+
     private final StoredClass type;
     private final FieldMapping mapping;
 
@@ -46,7 +51,9 @@ public final class ChangedFields {
             return null;
         }
         Shape.Field then = mapping.stored().get(mapping.sources()[next - 1]);
-        Object value = in.boxed(then.letter());
+        Object value = then.letter() == 'L' && !then.type().equals(today.type())
+                ? in.graph().retyped(in, type.descriptor.name() + '.' + today.name(), today.type())
+                : in.boxed(then.letter());
         if (value == null && today.letter() != 'L') {
             throw new StateReadException("The saved state has null for the field " + type.descriptor.name() + '.'
                     + today.name() + ", which is of type " + today.type() + " now. Give it the type it had: "
@@ -57,11 +64,13 @@ public final class ChangedFields {
                 && Conversion.letter(today.type()) == 'L'
                 && !then.type().equals(today.type())
                 && !isInstance(value.getClass(), today.type())) {
-            throw new StateReadException(
-                    "The field " + type.descriptor.name() + '.' + today.name() + " has the type "
-                            + Conversion.name(today.type()) + " now, but its saved value is a "
-                            + Serializers.of(value).descriptor().name()
-                            + ". Give the field its old type again, or a common supertype, such as Collection for Set and List; or add a field of the new type, and fill it in an @AfterRecovery method.");
+            throw new StateReadException("The field " + type.descriptor.name() + '.' + today.name() + " has the type "
+                    + Conversion.name(today.type()) + " now, but its saved value is a "
+                    + Serializers.of(value).descriptor().name()
+                    + (value instanceof Collection
+                            ? ". A List or Set is converted only if nothing else refers to it. "
+                            : ". ")
+                    + REMEDY);
         }
         return Conversion.to(Conversion.letter(today.type()), value, today);
     }

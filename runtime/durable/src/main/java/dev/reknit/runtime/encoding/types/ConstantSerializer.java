@@ -122,6 +122,7 @@ public final class ConstantSerializer extends Serializer {
                             || EnumSerializer.formerNames(each).contains(name))) {
                 Object value = value(each);
                 if (value != null) {
+                    from.graph().constant(each);
                     return value;
                 }
             }

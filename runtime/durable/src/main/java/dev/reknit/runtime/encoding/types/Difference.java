@@ -7,8 +7,13 @@ import java.util.Locale;
  *
  * @param subject the class, field or method, by the name under which it is stored
  * @param text what recovery would do, and the remedy
+ * @param fails whether the check fails unless the difference is accepted
  */
-public record Difference(Effect effect, String subject, String text) {
+public record Difference(Effect effect, String subject, String text, boolean fails) {
+    public Difference(Effect effect, String subject, String text) {
+        this(effect, subject, text, effect.failsCheck());
+    }
+
     /** What recovery would do, the most serious first. */
     public enum Effect {
         /** It throws. */
@@ -21,7 +26,7 @@ public record Difference(Effect effect, String subject, String text) {
         UNREAD,
         /** It leaves a field at null, 0 or false, although a constructor would give it a value. */
         UNSET,
-        /** It leaves a field without an initializer at null, 0 or false. */
+        /** It gives an added field the value that the field has in a new object. */
         ADDED,
         /** Only the application's code decides. */
         UNCHECKED;

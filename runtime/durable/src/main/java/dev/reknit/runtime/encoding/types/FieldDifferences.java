@@ -1,10 +1,13 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -28,6 +31,10 @@ public final class FieldDifferences {
                         type.descriptor.name() + '.' + name,
                         "No field reads the stored value. If the field was renamed, annotate it with @FormerNames(\""
                                 + name + "\")."));
+                to.accept(new Difference(
+                        Effect.UNREAD,
+                        type.descriptor.name() + '.' + name,
+                        "To erase the value, keep the field as @Ephemeral until each object has been saved again."));
             } else if (!UnsavedFields.isAssumedTransient(unsaved)) {
                 to.accept(new Difference(
                         Effect.UNREAD,
@@ -47,8 +54,19 @@ public final class FieldDifferences {
         }
     }
 
-    /** Reports the added fields that have no value in an object which was created from its record. */
-    public static void ofObject(StoredClass type, StateTypes types, Object made, Consumer<Difference> to) {
+    /**
+     * Reports the added fields of an object.
+     *
+     * @param isConstructed whether the application's constructor creates the object
+     * @param isStrict whether a final field without any initializer fails the check
+     */
+    public static void ofObject(
+            StoredClass type,
+            StateTypes types,
+            Object made,
+            boolean isConstructed,
+            boolean isStrict,
+            Consumer<Difference> to) {
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         Serializer now = ResolvedClass.of(type).serializer(types);
         if (mapping == null
@@ -56,20 +74,43 @@ public final class FieldDifferences {
                 || now.type() != made.getClass()) {
             return;
         }
-        List<Field> initialized = UnsavedFields.added(mapping, now);
+        List<Field> skipped = UnsavedFields.added(mapping, now, types);
         for (int i = 0; i < mapping.sources().length; i++) {
-            Field field = mapping.sources()[i] < 0 ? now.field(i) : null;
-            if (field != null && UnsavedFields.isDefault(field, Instances.get(field, made))) {
-                String subject = now.type().getName() + '.' + field.getName();
+            if (mapping.sources()[i] >= 0) {
+                continue;
+            }
+            Field field = now.field(i);
+            String subject = now.type().getName() + '.' + field.getName();
+            if (isConstructed || AddedFields.isInitialized(field, types)) {
                 to.accept(
-                        initialized.contains(field)
-                                ? new Difference(
-                                        Effect.UNSET,
-                                        subject,
-                                        "The field is null, 0 or false, because its initializer does not run. Set it"
-                                                + " in an @AfterRecovery method, and accept this difference.")
+                        new Difference(
+                                Effect.ADDED,
+                                subject,
+                                "The field gets its initial value. If it depends on stored data, set it in an @AfterRecovery method."));
+            } else if (UnsavedFields.isDefault(field, Instances.get(field, made))) {
+                boolean isSkipped = skipped.contains(field);
+                to.accept(
+                        isSkipped || Modifier.isFinal(field.getModifiers())
+                                ? new Difference(Effect.UNSET, subject, adviceForUnset(field), isSkipped || isStrict)
                                 : new Difference(Effect.ADDED, subject, "The field is null, 0 or false."));
             }
         }
+    }
+
+    private static String adviceForUnset(Field field) {
+        String cause;
+        if (ConstructorValues.canInitialize(field)) {
+            cause =
+                    "its initializer does not run. Set @Checkpointed(initializeAddedFields = true) on the durable class, or make the field final.";
+        } else if (Shape.isWoven(field.getDeclaringClass())) {
+            cause =
+                    "only a constructor can compute its value. Give it an initializer without a branch, this or a parameter, and set @Checkpointed(initializeAddedFields = true) on the durable class.";
+        } else {
+            cause =
+                    "its class is not woven. Set state for its module, and @Checkpointed(initializeAddedFields = true) on the durable class.";
+        }
+        return "The field is null, 0 or false, because " + cause
+                + (Modifier.isFinal(field.getModifiers()) ? " Or remove final, set it" : " Or set it")
+                + " in an @AfterRecovery method, and accept this difference.";
     }
 }

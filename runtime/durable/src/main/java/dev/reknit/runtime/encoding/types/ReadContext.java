@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,13 @@ public interface ReadContext {
     /** Returns the value of a field, and creates it if necessary; null if the field is assigned later. */
     @Nullable
     Object referred(long number);
+
+    /** Reads the reference of a field whose type has another descriptor now, and converts a list or set if it can. */
+    @Nullable
+    Object retyped(StateReader in, String field, String descriptor);
+
+    /** Notes that the state refers to a static field by its name. */
+    void constant(Field field);
 
     /** Registers the object that is being created for a slot. */
     void constructing(int slot, Object object);

@@ -120,12 +120,12 @@ public final class ResolvedClass {
     }
 
     /** Reports the added fields of an object that recovery has created, if their initializers would have set them. */
-    public void reportUnset(Object made) {
+    public void reportUnset(Object made, StateTypes types) {
         if (mapping != null
                 && (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer)
                 && serializer.type() == made.getClass()) {
             if (uninitialized == null) {
-                uninitialized = UnsavedFields.added(mapping, serializer);
+                uninitialized = UnsavedFields.added(mapping, serializer, types);
             }
             UnsavedFields.reportUnset(uninitialized, made);
         }

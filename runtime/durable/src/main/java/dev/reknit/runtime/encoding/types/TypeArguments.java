@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,12 +55,35 @@ public final class TypeArguments {
 
     private final Variable variable;
 
-    private TypeArguments(Variable variable) {
+    /** Whether a saved number or string is also compared with a type argument that is a class of the application. */
+    private final boolean isStrict;
+
+    private TypeArguments(Variable variable, boolean isStrict) {
+        this.isStrict = isStrict;
         this.variable = variable;
     }
 
     /** Returns the fields of a class that need this check, with their resolved types. */
     public static Map<Field, ResolvedType> of(Class<?> type) {
+        return of(type, TypeArguments::isFinalOfPlatform);
+    }
+
+    /** Returns a test that reports where an object of a class has numbers or strings in place of the application's types. */
+    public static Consumer<Object> reporter(Class<?> type, Consumer<Difference> to) {
+        Map<Field, ResolvedType> fields = of(type, each -> !isOfPlatform(each));
+        return object -> fields.forEach((field, declared) -> {
+            try {
+                check(new TypeArguments(Variable.of(field), true), declared, Instances.get(field, object));
+            } catch (StateReadException mismatch) {
+                to.accept(new Difference(
+                        Difference.Effect.UNREAD,
+                        field.getDeclaringClass().getName() + '.' + field.getName(),
+                        String.valueOf(mismatch.getMessage())));
+            }
+        });
+    }
+
+    private static Map<Field, ResolvedType> of(Class<?> type, Predicate<Class<?>> isChecked) {
         List<Field> fields = GENERIC.get(type);
         if (fields.isEmpty()) {
             return Map.of();
@@ -68,7 +93,7 @@ public final class TypeArguments {
         for (Field each : fields) {
             ResolvedType resolved = ResolvedType.of(each.getGenericType(), bound);
             boolean isInherited = !resolved.equals(ResolvedType.of(each.getGenericType(), Map.of()));
-            if (hasFinalArgument(resolved, isInherited)) {
+            if (hasCheckedArgument(resolved, isInherited, isChecked)) {
                 checked.put(each, resolved);
             }
         }
@@ -79,10 +104,10 @@ public final class TypeArguments {
      * Returns whether a type has a type argument that can be checked here. Type arguments outside of application
      * classes are checked by {@link ElementTypes}.
      */
-    private static boolean hasFinalArgument(ResolvedType type, boolean within) {
+    private static boolean hasCheckedArgument(ResolvedType type, boolean within, Predicate<Class<?>> isChecked) {
         boolean below = within || !isOfPlatform(type.raw());
-        return (within && isFinalOfPlatform(type.raw()))
-                || type.arguments().stream().anyMatch(each -> hasFinalArgument(each, below));
+        return (within && isChecked.test(type.raw()))
+                || type.arguments().stream().anyMatch(each -> hasCheckedArgument(each, below, isChecked));
     }
 
     private static boolean isOfPlatform(Class<?> type) {
@@ -103,7 +128,10 @@ public final class TypeArguments {
      * @throws StateReadException if it has different type arguments
      */
     public static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
-        TypeArguments check = new TypeArguments(variable);
+        check(new TypeArguments(variable, false), declared, value);
+    }
+
+    private static void check(TypeArguments check, ResolvedType declared, @Nullable Object value) {
         Queue<Declared> ahead = new ArrayDeque<>();
         check.add(declared, value, ahead);
         try {
@@ -121,7 +149,8 @@ public final class TypeArguments {
             return;
         }
         if (!type.raw().isInstance(value)) {
-            if (isFinalOfPlatform(type.raw()) && isFinalOfPlatform(value.getClass())) {
+            if ((isStrict ? !isOfPlatform(type.raw()) : isFinalOfPlatform(type.raw()))
+                    && isFinalOfPlatform(value.getClass())) {
                 throw new StateReadException(
                         "The saved state has a " + value.getClass().getName() + " within " + variable.name()
                                 + ", which requires a " + type.raw().getName() + " now. " + variable.remedy());

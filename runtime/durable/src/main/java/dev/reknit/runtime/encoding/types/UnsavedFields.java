@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Shape;
@@ -69,11 +70,12 @@ final class UnsavedFields {
                         + constant(type, PackageRule.MARK) + ", or mark it @Ephemeral to erase the value.");
     }
 
-    /** Returns the added fields that have an initializer. In an unwoven class, any field may have one. */
-    static List<Field> added(FieldMapping mapping, Serializer serializer) {
+    /** Returns the added fields whose initializer does not run. In an unwoven class, any field may have one. */
+    static List<Field> added(FieldMapping mapping, Serializer serializer, StateTypes types) {
         return IntStream.range(0, mapping.sources().length)
                 .filter(each -> mapping.sources()[each] < 0)
                 .mapToObj(serializer::field)
+                .filter(each -> !AddedFields.isInitialized(each, types))
                 .filter(each -> !Shape.isWoven(each.getDeclaringClass())
                         || List.of(Objects.requireNonNullElse(constant(each.getDeclaringClass(), INITIALIZED), "")
                                         .split(",", -1))

@@ -1,0 +1,208 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.Contents;
+import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.ChangedFields;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.collections.TrackedArrayList;
+import dev.reknit.runtime.state.collections.TrackedCopyOnWriteArrayList;
+import dev.reknit.runtime.state.collections.TrackedCopyOnWriteArraySet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Vector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the saved list of a field that is a set now, and vice versa. The result has the order of the saved collection,
+ * and is unmodifiable or thread-safe if that was. Not thread-safe.
+ *
+ * <p>A set takes the slot of the saved list, so that the loader hashes its elements only once they are complete. A list
+ * is copied from the recovered set, because only that knows the order and can apply changes by key.
+ */
+final class ConvertedCollections {
+    private static final Set<String> LISTS = Set.of("Ljava/util/List;", "Ljava/util/ArrayList;");
+    private static final Set<String> SETS =
+            Set.of("Ljava/util/Set;", "Ljava/util/HashSet;", "Ljava/util/LinkedHashSet;");
+
+    private final ObjectLoader graph;
+    private final StoredGraph stored;
+    private final Map<Integer, Converted> bySlot = new HashMap<>();
+
+    /** @param copy updates the value after its slot has been filled */
+    private record Converted(String field, Collection<?> value, Runnable copy) {}
+
+    ConvertedCollections(ObjectLoader graph) {
+        this.graph = graph;
+        this.stored = graph.stored();
+    }
+
+    /** As {@link ObjectLoader#retyped}. */
+    @Nullable
+    Object take(StateReader in, String field, String descriptor) {
+        boolean toSet = SETS.contains(descriptor);
+        if (!toSet && !LISTS.contains(descriptor)) {
+            return in.boxed('L');
+        }
+        if (in.bytes[in.at] == Tag.OBJECT) {
+            Object converted = convert(new ByteInput(in.bytes, in.at + 1, in.end).number(), field, toSet);
+            return converted != null ? converted : in.boxed('L');
+        }
+        Object value = in.boxed('L');
+        return value == Collections.EMPTY_LIST || value == Collections.EMPTY_SET
+                ? (toSet ? Collections.emptySet() : Collections.emptyList())
+                : value;
+    }
+
+    /** Returns null if a saved object needs no conversion, or has none. */
+    private @Nullable Collection<?> convert(long number, String field, boolean toSet) {
+        int slot = stored.slot(number);
+        Converted known = bySlot.get(slot);
+        if (known != null) {
+            return known.value;
+        }
+        if (stored.slots().classes[slot] == 0 || stored.typeOf(slot).descriptor.kind() != Kind.BUILT_IN) {
+            return null;
+        }
+        Serializer saved = graph.serializer(stored.typeOf(slot));
+        if (!(toSet ? List.class : Set.class).isAssignableFrom(saved.type())) {
+            return null;
+        }
+        List<Long> parts = new ArrayList<>();
+        stored.scan().made(stored.typeOf(slot), stored.atFields(slot), parts::add);
+        if (isImmutable(saved) && (!toSet || parts.isEmpty())) {
+            return copyOfImmutable((Collection<?>) graph.referred(number), field, toSet);
+        }
+        if (stored.slots().objects[slot] != null) {
+            return null; // Another holder already has the saved collection.
+        }
+        Collection<?> value;
+        if (saved.descriptor().contents() != Contents.NONE) {
+            value = toSet ? set(number, saved) : list(number, slot, field);
+        } else {
+            value = parts.isEmpty() ? null : view(number, parts.get(parts.size() - 1), field, toSet);
+        }
+        if (value != null) {
+            bySlot.putIfAbsent(slot, new Converted(field, value, () -> {}));
+        }
+        return value;
+    }
+
+    private static boolean isImmutable(Serializer saved) {
+        return saved instanceof ImmutableCollectionSerializers
+                && !saved.descriptor().name().equals(Descriptor.AS_LIST);
+    }
+
+    /** An immutable collection may have any number of holders, since none of them can change it. */
+    private static @Nullable Collection<?> copyOfImmutable(@Nullable Collection<?> saved, String field, boolean toSet) {
+        if (saved == null || !toSet) {
+            return saved == null ? null : saved.stream().toList();
+        }
+        Set<Object> set = linkedSet();
+        set.addAll(saved);
+        if (set.size() < saved.size()) {
+            throw equalElements(field);
+        }
+        return Collections.unmodifiableSet(set);
+    }
+
+    private Set<?> set(long number, Serializer saved) {
+        Set<?> set = isConcurrent(saved) ? new TrackedCopyOnWriteArraySet<>() : linkedSet();
+        graph.refill(number, set);
+        return isImmutable(saved)
+                ? Collections.unmodifiableSet(set)
+                : Vector.class.isAssignableFrom(saved.type()) ? Collections.synchronizedSet(set) : set;
+    }
+
+    /** @param contents the slot of the set itself, or of the map that backs it */
+    private List<?> list(long number, int contents, String field) {
+        Collection<?> saved = (Collection<?>) graph.object(number);
+        List<Object> list = isConcurrent(graph.serializer(stored.typeOf(contents)))
+                ? new TrackedCopyOnWriteArrayList<>()
+                : new TrackedArrayList<>();
+        bySlot.put(contents, new Converted(field, list, () -> {
+            list.clear();
+            list.addAll(saved);
+        }));
+        filled(contents);
+        return list;
+    }
+
+    private @Nullable Collection<?> view(long number, long backing, String field, boolean toSet) {
+        int slot = stored.slot(number);
+        int contents = stored.slot(backing);
+        if (stored.typeOf(contents).descriptor.contents() == Contents.ENTRIES) {
+            return stored.slots().objects[contents] == null ? list(number, contents, field) : null;
+        }
+        Collection<?> value = convert(backing, field, toSet);
+        boolean isSynchronized = stored.typeOf(slot).descriptor.name().startsWith("java.util.Collections.synchronized");
+        if (value instanceof Set<?> set) {
+            value = isSynchronized ? Collections.synchronizedSet(set) : Collections.unmodifiableSet(set);
+        } else if (value instanceof List<?> list) {
+            value = isSynchronized ? Collections.synchronizedList(list) : Collections.unmodifiableList(list);
+        }
+        stored.slots().objects[slot] = value;
+        return value;
+    }
+
+    private static boolean isConcurrent(Serializer saved) {
+        return saved.descriptor().name().startsWith("java.util.concurrent.");
+    }
+
+    @SuppressWarnings("unchecked") // The set is empty. Its tracked class depends on the version of Java.
+    private static Set<Object> linkedSet() {
+        try {
+            return (Set<Object>)
+                    Serializers.of(LinkedHashSet.class).type().getConstructor().newInstance();
+        } catch (ReflectiveOperationException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** Notes that the object in a slot has received contents. */
+    void filled(int slot) {
+        Converted converted = bySlot.get(slot);
+        if (converted != null) {
+            converted.copy.run();
+        }
+    }
+
+    /** Rejects a reference that expects a converted collection as it was saved. */
+    void checkReference(int slot) {
+        Converted converted = bySlot.get(slot);
+        if (converted != null) {
+            throw rejected(converted.field, "is also referred to from elsewhere");
+        }
+    }
+
+    /** Rejects the loss of elements, if the collection in a slot is a converted one. */
+    void lostElements(int slot) {
+        Converted converted = bySlot.get(slot);
+        if (converted != null) {
+            throw equalElements(converted.field);
+        }
+    }
+
+    private static StateReadException equalElements(String field) {
+        return rejected(field, "has equal elements");
+    }
+
+    private static StateReadException rejected(String field, String reason) {
+        return new StateReadException(
+                "The field " + field + " has changed between List and Set, but its saved collection " + reason + ". "
+                        + ChangedFields.REMEDY);
+    }
+}
