@@ -77,6 +77,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     private SharedCall.@Nullable Rows rows;
 
+    /** The last recovery whose values for added fields are known to be committed. */
+    private volatile @Nullable DurableObject initialized;
+
     /** The thread whose call has {@linkplain #reserve reserved} the row, and may not have the lock yet. */
     private final AtomicReference<@Nullable Thread> reserver = new AtomicReference<>();
 
@@ -286,7 +289,39 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public @Nullable Object read(Getter getter) throws Throwable {
-        return reads.read(getter);
+        Object result = reads.read(getter);
+        if (!hasUncommittedInitializers() || lock.isHeldByCurrentThread()) {
+            return result;
+        }
+        commitInitializers();
+        try {
+            return reads.read(getter);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean hasUncommittedInitializers() {
+        DurableObject current = copy.durable();
+        return current.hasInitializedFields() && current != initialized && !copy.hasEnded();
+    }
+
+    /**
+     * Commits the values that a recovery has given to added fields, or adopts those that another process has committed
+     * first. Returns with the object's lock, so that no reload precedes the read.
+     */
+    private void commitInitializers() {
+        try {
+            initialized = locked(() -> {
+                lock.lock();
+                return copy.durable();
+            });
+        } catch (Throwable failure) {
+            if (lock.isHeldByCurrentThread()) {
+                lock.unlock();
+            }
+            throw failure;
+        }
     }
 
     @Override
@@ -312,7 +347,12 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public void enterToRead(Runnable takeLock) {
+
         reads.enter(takeLock);
+        if (hasUncommittedInitializers()) {
+            lock.unlock();
+            commitInitializers();
+        }
     }
 
     @Override
@@ -320,7 +360,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         if (lock.isHeldByCurrentThread()) {
             return read.get();
         }
-        reads.enter(this::awaitLock);
+        enterToRead(this::awaitLock);
         try {
             return read.get();
         } finally {
@@ -550,6 +590,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public void requested(Object key, Function<Object, ?> factory) {
         copy.constructedBy(key, factory);
+        if (hasUncommittedInitializers() && !lock.isHeldByCurrentThread()) {
+            commitInitializers();
+            lock.unlock();
+        }
     }
 
     @Override
