@@ -16,7 +16,7 @@ import java.time.temporal.ChronoUnit;
  * Page render(String template) { ... }
  * }</pre>
  *
- * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #maxWait()}, {@link #gracePeriod()} and {@link #adaptive()}
+ * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; the attributes from {@link #maxWait()} on
  * are additions. Each attempt of a {@link Retry} acquires a permit, and releases it before the backoff. All objects of
  * a class share the permits of a method, unless {@link #scope()} or {@link #name()} says otherwise.
  *
@@ -79,8 +79,16 @@ public @interface Bulkhead {
      * Whether the limit adapts to latency. The limit stays at {@link #value()} until latency rises. It then becomes the
      * highest concurrency at which attempts are not notably slower than without load. While latency is raised, the
      * limit drops briefly every 30 seconds, to measure the latency without load. Each attempt reads the clock twice.
+     * It implies {@link #adaptToTimeouts()}.
      */
     boolean adaptive() default false;
+
+    /**
+     * Whether the limit adapts to timeouts. The limit stays at {@link #value()} until five attempts in a row time out.
+     * Each timeout then lowers it and each answer raises it, so that it becomes the concurrency that the callee can
+     * answer in time. Unlike {@link #adaptive()}, it never rejects a call because latency alone has risen.
+     */
+    boolean adaptToTimeouts() default false;
 
     /**
      * Shares the limit among all methods with this name, in any class; empty for none. Give them the same size and

@@ -13,6 +13,7 @@ import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.time.Duration;
@@ -471,6 +472,12 @@ public final class Run {
             publish(new AttemptEnded(
                     method.site(), latest.attempt, environment.clock().nanoTime() - latest.sinceNanos, failure));
         }
+    }
+
+    /** Returns whether a {@linkplain Layer#deadline deadline} of this call's layers has passed. */
+    @Internal
+    public boolean isPastDeadline() {
+        return layers.deadline().leftNanos() == 0;
     }
 
     /** Returns whether the call has ended and {@link #value()} is its result. Called by woven code. */

@@ -1,61 +1,186 @@
 package dev.reknit.runtime.bulkhead;
 
+import dev.reknit.TimeoutException;
+import dev.reknit.runtime.Deadline;
+import dev.reknit.runtime.FailureMatcher;
+import dev.reknit.runtime.Run;
 import dev.reknit.runtime.time.Clock;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
-/** Feeds finished attempts to a {@link GradientLimit}, and applies its limit to the permits. Thread-safe. */
+/**
+ * Feeds finished attempts to a {@link TimeoutLimit} and optionally a {@link GradientLimit}, and applies the lower of
+ * their limits to the permits. Thread-safe.
+ */
 final class AdaptiveLimit {
-    /** The start time of an attempt that was not timed. */
+    /** The start of an attempt under a fixed limit. As a bit of another start, it marks a sequence number. */
     static final long UNTIMED = StripedPermits.MAX_CELLS;
+
+    private static final long STEP = 2 * UNTIMED;
 
     private final Permits permits;
     private final Clock clock;
 
-    /**
-     * Guards the gradient limit. A thread that cannot acquire this lock at once skips its sample, since a mean does not
-     * need every sample.
-     */
+    /** Guards both limits. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final GradientLimit gradient;
+    private final TimeoutLimit timeouts;
+    private final @Nullable GradientLimit gradient;
+    private int most;
 
-    AdaptiveLimit(Permits permits, int most, Clock clock) {
+    /** Orders the attempts while their latency is not needed. Races do no harm, since a rough order is enough. */
+    private long sequence;
+
+    AdaptiveLimit(Permits permits, int most, boolean followsLatency, Clock clock) {
         this.permits = permits;
+        this.most = most;
         this.clock = clock;
-        gradient = new GradientLimit(most, clock.nanoTime());
+        sequence = now() & -STEP;
+        timeouts = new TimeoutLimit(sequence);
+        gradient = followsLatency ? new GradientLimit(most, now()) : null;
+    }
+
+    boolean followsLatency() {
+        return gradient != null;
+    }
+
+    /** Returns whether timeouts have lowered the limit. */
+    boolean isShedding() {
+        return timeouts.isLimiting();
     }
 
     /** Changes the upper bound. */
     void upperBound(int bound) {
         lock.lock();
         try {
-            gradient.upperBound(bound);
-            permits.measured(this, gradient.limit());
+            most = bound;
+            if (gradient != null) {
+                gradient.upperBound(bound);
+            }
+            apply();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the start of an attempt for its ticket: a sequence number, or the time rounded to 128 ns. */
+    long begun() {
+        boolean limiting = timeouts.isLimiting();
+        if (gradient == null && !limiting) {
+            sequence += STEP;
+            return ordinary(sequence) | UNTIMED;
+        }
+        long now = now() & -STEP;
+        if (limiting && lock.tryLock()) {
+            try {
+                sequence = now - sequence > 0 ? now : sequence;
+                if (timeouts.expire(now)) {
+                    apply();
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+        return ordinary(now);
+    }
+
+    /** Avoids the values at which a ticket could have a special meaning. */
+    private static long ordinary(long start) {
+        return start == 0 || start == Long.MIN_VALUE ? start + STEP : start;
+    }
+
+    /**
+     * Records the outcome of an attempt, before its permit is released. Failures other than timeouts, and
+     * cancellations, say nothing about the server's queue.
+     *
+     * @param abandoned whether the attempt has no outcome, because its caller has stopped waiting
+     */
+    void decided(long ticket, Run run, boolean abandoned) {
+        Throwable failure = abandoned ? null : run.failure();
+        boolean stopped = abandoned || failure != null || Thread.currentThread().isInterrupted();
+        if ((stopped && (run.isPastDeadline() || Deadline.remainingNanos(run.environment()) == 0))
+                || (failure != null && FailureMatcher.hasCause(failure, AdaptiveLimit::isTimeout))) {
+            record(start(ticket), true);
+        } else if (!abandoned && !run.verdict().failure()) {
+            answered(ticket);
+        }
+    }
+
+    /** Compares one class by name, because the runtime does not require the module {@code java.net.http}. */
+    private static boolean isTimeout(Throwable failure) {
+        return failure instanceof TimeoutException
+                || failure instanceof SocketTimeoutException
+                || failure instanceof java.util.concurrent.TimeoutException
+                || failure.getClass().getName().equals("java.net.http.HttpTimeoutException");
+    }
+
+    /** Records an answer, before its permit is released. */
+    void answered(long ticket) {
+        if (start(ticket) == UNTIMED) {
+            return;
+        }
+        if (timeouts.isLimiting()) {
+            record(start(ticket), false);
+        } else {
+            timeouts.answered(start(ticket));
+        }
+    }
+
+    private void record(long start, boolean timedOut) {
+        lock.lock();
+        try {
+            int before = timeouts.limit();
+            if (timedOut) {
+                timeouts.timedOut(start, isTime(start), now(), permits.running());
+            } else {
+                timeouts.answered(start, isTime(start), now(), permits.running());
+            }
+            if (timedOut || timeouts.limit() != before) {
+                apply();
+            }
         } finally {
             lock.unlock();
         }
     }
 
     /**
-     * Returns the current time for a ticket. The time is rounded to a multiple of 64 ns, and never equals a value with
-     * a special meaning.
+     * Records the latency of an attempt whose work has ended, before its permit is released. A thread that cannot
+     * acquire the lock at once skips its sample, since a mean does not need every sample.
      */
-    long begun() {
-        long time = clock.nanoTime() & -StripedPermits.MAX_CELLS;
-        return time == 0 || time == UNTIMED || time == Long.MIN_VALUE ? time + 2 * UNTIMED : time;
-    }
-
-    /** Records a finished attempt, before its permit is released. */
-    void ended(long begun, boolean failed) {
-        if (begun == UNTIMED || !lock.tryLock()) {
+    void ended(long ticket, boolean failed) {
+        if (gradient == null || !isTime(ticket) || !lock.tryLock()) {
             return;
         }
         try {
-            if (gradient.ended(begun, clock.nanoTime(), permits.running(), failed)) {
-                permits.measured(this, gradient.limit());
+            if (gradient.ended(start(ticket), now(), permits.running(), failed)) {
+                apply();
             }
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Applies the limits. Timeouts leave one permit beside those of unfinished work, whose replies may be lost. */
+    void apply() {
+        lock.lock();
+        try {
+            int bound = gradient == null ? most : gradient.limit();
+            permits.measured(this, Math.min(bound, Math.max(timeouts.limit(), permits.lingering() + 1)));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private long now() {
+        return clock.nanoTime();
+    }
+
+    private static long start(long ticket) {
+        return ticket & -StripedPermits.MAX_CELLS;
+    }
+
+    private static boolean isTime(long start) {
+        return (start & UNTIMED) == 0;
     }
 }

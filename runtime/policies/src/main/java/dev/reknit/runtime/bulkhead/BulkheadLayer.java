@@ -158,6 +158,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     /** Releases the permit of the attempt as soon as its work has ended; returns false if the attempt has no permit. */
     boolean release() {
         AdmittedAttempt ended = attempt;
+        report(false);
         Runnable release = handOver(run.failure() != null);
         if (ended == null || release == null) {
             return false;
@@ -175,6 +176,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     @Override
     public @Nullable Runnable abandoned() {
         AdmittedAttempt ended = attempt;
+        report(true);
         Runnable release = handOver(false);
         if (ended == null || release == null) {
             return null;
@@ -183,6 +185,14 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
         ended.work().add(finished);
         whenEnded(ended.work(), release);
         return () -> finished.complete(null);
+    }
+
+    /** Reports the outcome of an attempt with its own permit to an adaptive limit. */
+    private void report(boolean abandoned) {
+        AdaptiveLimit adaptive = permits.adaptive();
+        if (adaptive != null && settleTicket() != NOTHING) {
+            adaptive.decided(ticket, run, abandoned);
+        }
     }
 
     private void accepted(long waitedNanos) {
@@ -202,6 +212,10 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
                         : run.environment().scheduler().schedule(grace, expiry)::cancel);
         if (grace == 0) {
             work.end();
+        }
+        AdaptiveLimit adaptive = permits.adaptive();
+        if (adaptive != null && adaptive.isShedding() && !work.hasEnded()) {
+            adaptive.apply();
         }
     }
 

@@ -54,7 +54,7 @@ final class BulkheadPolicy implements Policy {
         scope = new CallScope(name(), bulkhead.scope(), bulkhead.name(), context);
         if (scope.isKeyed()) {
             KeyedPermits keys =
-                    scope.state(KeyedPermits.class, () -> new KeyedPermits(bulkhead.value(), environment.clock()));
+                    scope.state(KeyedPermits.class, () -> new KeyedPermits(bulkhead, environment.clock()));
             state = keys;
             admission = new KeyedBulkhead(this, scope, keys);
         } else {
@@ -73,8 +73,8 @@ final class BulkheadPolicy implements Policy {
 
     @Override
     public void activate() {
-        scope.announce(List.of(bulkhead.value(), bulkhead.adaptive()));
-        state.adopt(bulkhead.value(), bulkhead.adaptive(), environment.clock());
+        scope.announce(List.of(bulkhead.value(), bulkhead.adaptive(), bulkhead.adaptToTimeouts()));
+        state.adopt(bulkhead, environment.clock());
         bean.show(state);
     }
 
@@ -102,11 +102,7 @@ final class BulkheadPolicy implements Policy {
 
         @Override
         public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
-            if (!AdmissionStack.pop(permits.id)) {
-                return false;
-            }
-            permits.release(ticket, false);
-            return true;
+            return permits.leave(ticket);
         }
     }
 
@@ -181,12 +177,12 @@ final class BulkheadPolicy implements Policy {
      */
     int park(Permits permits, @Nullable AdmittedAttempt lender) {
         if (maxWaitNanos == 0) {
-            throw rejection("that is the limit; raise value, or let calls wait by "
+            throw overLimit(permits, "that is the limit; raise value, or let calls wait by "
                     + (method.isIntercepted() ? "@Asynchronous" : "maxWait"));
         }
         ParkedCall waiter = new ParkedCall();
         if (!permits.enqueue(waiter, bulkhead.waitingTaskQueue())) {
-            throw queueFull();
+            throw queueFull(permits);
         }
         if (lender != null) {
             lender.offerTo(() -> !lender.work().hasEnded() && waiter.borrow(permits));
@@ -208,7 +204,7 @@ final class BulkheadPolicy implements Policy {
     QueuedCall queue(Permits permits) {
         QueuedCall waiter = new QueuedCall(permits, environment.scheduler(), environment.clock());
         if (!permits.enqueue(waiter, bulkhead.waitingTaskQueue())) {
-            throw queueFull();
+            throw queueFull(permits);
         }
         if (maxWaitNanos > 0) {
             waiter.expireAfter(maxWaitNanos, this::tooLate);
@@ -216,8 +212,8 @@ final class BulkheadPolicy implements Policy {
         return waiter;
     }
 
-    private RuntimeException queueFull() {
-        return rejection(
+    private RuntimeException queueFull(Permits permits) {
+        return overLimit(permits,
                 bulkhead.waitingTaskQueue() + " are queued, which is the limit; raise value or waitingTaskQueue");
     }
 
@@ -225,10 +221,22 @@ final class BulkheadPolicy implements Policy {
         return rejection("none finished within " + Nanos.text(maxWaitNanos) + "; raise value or maxWait");
     }
 
+    private RuntimeException overLimit(Permits permits, String why) {
+        AdaptiveLimit adaptive = permits.adaptive();
+        int limit = adaptive != null && adaptive.isShedding() ? permits.limit() : bulkhead.value();
+        return limit < bulkhead.value()
+                ? rejection(limit, "that is the limit because attempts have timed out; it rises as the server answers")
+                : rejection(why);
+    }
+
     private RuntimeException rejection(String why) {
+        return rejection(state.limit(), why);
+    }
+
+    private RuntimeException rejection(int limit, String why) {
         state.rejected();
         meters.rejected();
-        String reason = state.limit() + " run at a time" + scope.qualifier() + ", and " + why;
+        String reason = limit + " run at a time" + scope.qualifier() + ", and " + why;
         RuntimeException rejection = method.translate(new BulkheadException(scope + ": " + reason));
         if (environment.wants(CallRejected.class)) {
             environment.publish(new CallRejected(method.site(), name(), reason), rejection);

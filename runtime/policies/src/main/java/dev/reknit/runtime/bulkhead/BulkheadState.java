@@ -1,5 +1,6 @@
 package dev.reknit.runtime.bulkhead;
 
+import dev.reknit.Bulkhead;
 import dev.reknit.runtime.Leasing;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BulkheadView;
@@ -8,8 +9,8 @@ import java.util.List;
 
 /** The state of a bulkhead that outlives a plan: one set of permits, or one for each key. */
 interface BulkheadState extends Leasing, Viewed {
-    /** Applies a limit, or the upper bound of an adaptive one. */
-    void adopt(int limit, boolean adaptive, Clock clock);
+    /** Applies the limit of an annotation, which is an upper bound if the limit adapts. */
+    void adopt(Bulkhead settings, Clock clock);
 
     int limit();
 

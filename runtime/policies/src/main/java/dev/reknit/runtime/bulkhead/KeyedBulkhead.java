@@ -50,10 +50,9 @@ final class KeyedBulkhead implements Admission {
     @Override
     public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
         KeyedPermits.Compartment compartment = keys.pinned(scope.key(self, key));
-        if (!AdmissionStack.pop(compartment.permits().id)) {
+        if (!compartment.permits().leave(ticket)) {
             return false;
         }
-        compartment.permits().release(ticket, false);
         compartment.unpin();
         return true;
     }

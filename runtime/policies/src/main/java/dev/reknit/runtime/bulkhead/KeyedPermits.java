@@ -1,5 +1,6 @@
 package dev.reknit.runtime.bulkhead;
 
+import dev.reknit.Bulkhead;
 import dev.reknit.runtime.scope.KeyedStates;
 import dev.reknit.runtime.time.Clock;
 import java.util.Objects;
@@ -16,8 +17,7 @@ final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implement
 
     private final Clock clock;
     private final LongAdder rejected = new LongAdder();
-    private int limit;
-    private boolean adaptive;
+    private Bulkhead settings;
     private long acceptedByRetired;
 
     /** The permits of one key, and the number of attempts that use them. */
@@ -27,8 +27,8 @@ final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implement
         }
     }
 
-    KeyedPermits(int limit, Clock clock) {
-        this.limit = limit;
+    KeyedPermits(Bulkhead settings, Clock clock) {
+        this.settings = settings;
         this.clock = clock;
     }
 
@@ -48,8 +48,8 @@ final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implement
 
     @Override
     protected Compartment create() {
-        Permits permits = new Permits(1, limit);
-        permits.adopt(limit, adaptive, clock);
+        Permits permits = new Permits(1, settings.value());
+        permits.adopt(settings, clock);
         return new Compartment(permits, new AtomicInteger());
     }
 
@@ -63,15 +63,14 @@ final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implement
     }
 
     @Override
-    public synchronized void adopt(int permits, boolean measured, Clock now) {
-        limit = permits;
-        adaptive = measured;
-        all().forEach(each -> each.permits.adopt(permits, measured, now));
+    public synchronized void adopt(Bulkhead changed, Clock now) {
+        settings = changed;
+        all().forEach(each -> each.permits.adopt(changed, now));
     }
 
     @Override
     public synchronized int limit() {
-        return limit;
+        return settings.value();
     }
 
     @Override

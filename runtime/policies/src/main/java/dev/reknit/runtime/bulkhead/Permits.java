@@ -1,6 +1,7 @@
 package dev.reknit.runtime.bulkhead;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.Bulkhead;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.time.Clock;
 import java.util.ArrayList;
@@ -66,11 +67,11 @@ public final class Permits implements BulkheadState {
     }
 
     @Override
-    public void adopt(int permits, boolean measured, Clock clock) {
-        if (measured) {
-            measure(permits, clock);
+    public void adopt(Bulkhead settings, Clock clock) {
+        if (settings.adaptive() || settings.adaptToTimeouts()) {
+            measure(settings.value(), settings.adaptive(), clock);
         } else {
-            fix(permits);
+            fix(settings.value());
         }
     }
 
@@ -144,10 +145,10 @@ public final class Permits implements BulkheadState {
     }
 
     /** Makes the limit adaptive, with an upper bound. */
-    void measure(int most, Clock clock) {
+    private void measure(int most, boolean followsLatency, Clock clock) {
         AdaptiveLimit known;
         synchronized (this) {
-            known = adaptive == null ? new AdaptiveLimit(this, most, clock) : adaptive;
+            known = adaptive == null || adaptive.followsLatency() != followsLatency ? new AdaptiveLimit(this, most, followsLatency, clock) : adaptive;
             adaptive = known;
         }
         known.upperBound(most);
@@ -164,7 +165,7 @@ public final class Permits implements BulkheadState {
 
     /**
      * Returns the ticket for a permit that was just taken. The six lowest bits hold the cell, and the other bits hold
-     * the start time of the attempt or {@link AdaptiveLimit#UNTIMED}. The ticket never equals one of the special
+     * the start of the attempt or {@link AdaptiveLimit#UNTIMED}. The ticket never equals one of the special
      * tickets of admissions.
      */
     long ticket(int cell) {
@@ -172,13 +173,40 @@ public final class Permits implements BulkheadState {
         return (measured == null ? AdaptiveLimit.UNTIMED : measured.begun()) | cell;
     }
 
+    /** Returns the adaptive limit; null if the limit is fixed. */
+    @Nullable
+    AdaptiveLimit adaptive() {
+        return adaptive;
+    }
+
+    /**
+     * Releases the permit of a first attempt that has returned. Returns false, and changes nothing, if the attempt needs
+     * a layer. That includes an interrupted thread under an adaptive limit, since the result may have come too late.
+     */
+    boolean leave(long ticket) {
+        AdaptiveLimit measured = adaptive;
+        if ((measured != null && Thread.currentThread().isInterrupted()) || !AdmissionStack.pop(id)) {
+            return false;
+        }
+        if (measured != null) {
+            measured.answered(ticket);
+        }
+        release(ticket, false);
+        return true;
+    }
+
     /** Releases the permit of a ticket. */
     void release(long ticket, boolean failed) {
         AdaptiveLimit measured = adaptive;
         if (measured != null) {
-            measured.ended(ticket & -StripedPermits.MAX_CELLS, failed);
+            measured.ended(ticket, failed);
         }
         give((int) ticket & (StripedPermits.MAX_CELLS - 1));
+    }
+
+    /** Returns the number of permits that only unfinished work holds. */
+    int lingering() {
+        return lingering.get();
     }
 
     /** Adds to the number of permits that only unfinished work holds. */

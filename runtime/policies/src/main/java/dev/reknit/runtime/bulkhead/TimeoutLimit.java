@@ -1,0 +1,131 @@
+package dev.reknit.runtime.bulkhead;
+
+/**
+ * Finds how many attempts a server can answer before they time out. An overloaded server keeps working on requests
+ * whose callers have given up, so once its queue is longer than the timeout, it answers nobody.
+ *
+ * <p>There is no limit until {@value #CONSECUTIVE} attempts in a row time out. From then on:
+ *
+ * <ul>
+ *   <li>A timeout lowers the limit by one, because its request probably still occupies the server. The limit thus
+ *       falls to one within a timeout, and the server's queue drains.
+ *   <li>An answer raises the limit: by one at the lowest latency seen, which doubles it in a round trip, and by less as
+ *       latency rises. From a quarter of the way to the timeout, it grows only enough to discover new capacity.
+ *   <li>The limit is lifted when no more than half of it has been used for {@value #QUIET_TIMEOUTS} timeouts.
+ * </ul>
+ *
+ * <p>A timeout does not count if an attempt that began later has been answered: the request was then lost or slow, and
+ * not stuck in a queue. TCP likewise shrinks its window to one segment only if nothing later was acknowledged, and
+ * then doubles it in each round trip [1].
+ *
+ * <p>Not thread-safe, except where stated.
+ *
+ * <ol>
+ *   <li>M. Allman, V. Paxson, E. Blanton: TCP Congestion Control. RFC 5681, section 3.
+ * </ol>
+ */
+final class TimeoutLimit {
+    static final int CONSECUTIVE = 5;
+    static final int QUIET_TIMEOUTS = 10;
+
+    /** The growth for each slow answer, and so the share of attempts that time out under steady overload. */
+    private static final double MIN_GROWTH = 0.02;
+
+    private volatile boolean limiting;
+    private double limit;
+    private int consecutive;
+
+    /** The latest start of an attempt that was answered. */
+    private long answeredStart;
+
+    private long sinceNanos;
+
+    /** When the limit was last needed. */
+    private long neededNanos;
+
+    /** How long an attempt takes to time out. It is measured, because the client may have a timeout of its own. */
+    private long timeoutNanos;
+
+    private long fastestNanos;
+
+    TimeoutLimit(long now) {
+        answeredStart = now - 1;
+    }
+
+    /** Returns whether there is a limit. Thread-safe. */
+    boolean isLimiting() {
+        return limiting;
+    }
+
+    /** Returns how many attempts may run at a time; 1 or more. */
+    int limit() {
+        return limiting ? (int) limit : Integer.MAX_VALUE;
+    }
+
+    /**
+     * Records an answer while there is no limit. May be called without a lock: the next answer makes up for a lost
+     * update.
+     *
+     * @param start the start time of the attempt, or any number that orders the attempts in the same way
+     */
+    void answered(long start) {
+        consecutive = 0;
+        if (start - answeredStart > 0) {
+            answeredStart = start;
+        }
+    }
+
+    /**
+     * Records an answer while there is a limit.
+     *
+     * @param timed whether {@code start} is a time
+     * @param running the number of running attempts, including this one
+     */
+    void answered(long start, boolean timed, long now, int running) {
+        double growth = 1;
+        if (timed && start - sinceNanos >= 0) {
+            answered(start);
+            long took = now - start;
+            fastestNanos = Math.min(fastestNanos, took);
+            if (took < timeoutNanos) {
+                growth = Math.max(MIN_GROWTH, 1 - 4.0 * (took - fastestNanos) / (timeoutNanos - fastestNanos));
+            }
+        }
+        if (2 * running > limit) {
+            limit += growth;
+            neededNanos = now;
+        }
+    }
+
+    /** Records a timeout; the parameters are those of an answer. */
+    void timedOut(long start, boolean timed, long now, int running) {
+        if (!limiting) {
+            if (answeredStart - start >= 0 || ++consecutive < CONSECUTIVE) {
+                return;
+            }
+            limit = running;
+            sinceNanos = now;
+            answeredStart = now - 1;
+            fastestNanos = Long.MAX_VALUE;
+            limiting = true;
+        }
+        // An attempt without a start time began before the limit did.
+        timeoutNanos = timed ? now - start : Math.max(timeoutNanos, now - sinceNanos);
+        // Parallel workers reorder the requests of a queue a little, hence the margin.
+        boolean overtaken = answeredStart - sinceNanos >= 0 && (!timed || answeredStart - start > timeoutNanos / 4);
+        if (!overtaken) {
+            limit = Math.max(1, Math.min(limit, running) - 1);
+            neededNanos = now;
+        }
+    }
+
+    /** Lifts the limit if it has not been needed for long, and returns whether it did. */
+    boolean expire(long now) {
+        if (!limiting || timeoutNanos == 0 || now - neededNanos <= QUIET_TIMEOUTS * timeoutNanos) {
+            return false;
+        }
+        consecutive = 0;
+        limiting = false;
+        return true;
+    }
+}
