@@ -178,6 +178,7 @@ public record NamedConfiguration(
      * The attributes of {@code @Bulkhead}.
      *
      * @param enabled Whether the policy is enabled.
+     * @param adaptToTimeouts Whether the limit adapts to timeouts.
      * @param adaptive Whether the limit adapts to latency.
      * @param gracePeriod How long work that outlives its attempt keeps the permit; 0 or more.
      * @param gracePeriodUnit The unit of grace-period.
@@ -190,6 +191,7 @@ public record NamedConfiguration(
      */
     public record BulkheadKeys(
             Boolean enabled,
+            Boolean adaptToTimeouts,
             Boolean adaptive,
             Duration gracePeriod,
             ChronoUnit gracePeriodUnit,
