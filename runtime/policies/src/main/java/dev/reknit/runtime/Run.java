@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,9 @@ public final class Run {
 
     /** The tracker of the attempt's unfinished work; null unless a bulkhead needs to know when that work has ended. */
     private volatile @Nullable UnfinishedWork unfinishedWork;
+
+    /** Counts the attempts in this call's bulkhead; null if it has none. */
+    private @Nullable IntSupplier running;
 
     /** Whether the latest attempt ended before the body ran. */
     private boolean notStarted;
@@ -472,6 +476,18 @@ public final class Run {
             publish(new AttemptEnded(
                     method.site(), latest.attempt, environment.clock().nanoTime() - latest.sinceNanos, failure));
         }
+    }
+
+    /** Returns how many attempts are running in this call's bulkhead; 0 if it has none. */
+    @Internal
+    public int runningAttempts() {
+        return running == null ? 0 : running.getAsInt();
+    }
+
+    /** Sets the source of {@link #runningAttempts()}. */
+    @Internal
+    public void runningAttempts(IntSupplier count) {
+        running = count;
     }
 
     /** Returns whether a {@linkplain Layer#deadline deadline} of this call's layers has passed. */

@@ -75,7 +75,8 @@ final class AdaptiveLimit {
         if (limiting && lock.tryLock()) {
             try {
                 sequence = now - sequence > 0 ? now : sequence;
-                if (timeouts.expire(now)) {
+                timeouts.admitted(now);
+                if (!timeouts.isLimiting()) {
                     apply();
                 }
             } finally {
@@ -136,7 +137,7 @@ final class AdaptiveLimit {
             } else {
                 timeouts.answered(start, isTime(start), now(), permits.running());
             }
-            if (timedOut || timeouts.limit() != before) {
+            if (timeouts.limit() != before) {
                 apply();
             }
         } finally {
@@ -161,15 +162,25 @@ final class AdaptiveLimit {
         }
     }
 
-    /** Applies the limits. Timeouts leave one permit beside those of unfinished work, whose replies may be lost. */
-    void apply() {
-        lock.lock();
+    /** Records that an attempt has found no permit, and returns whether the limit has risen. */
+    boolean exhausted() {
+        if (!timeouts.isLimiting() || !lock.tryLock()) {
+            return false;
+        }
         try {
-            int bound = gradient == null ? most : gradient.limit();
-            permits.measured(this, Math.min(bound, Math.max(timeouts.limit(), permits.lingering() + 1)));
+            boolean raised = timeouts.exhausted(now(), permits.running());
+            if (raised) {
+                apply();
+            }
+            return raised;
         } finally {
             lock.unlock();
         }
+    }
+
+    private void apply() {
+        assert lock.isHeldByCurrentThread();
+        permits.measured(this, Math.min(gradient == null ? most : gradient.limit(), timeouts.limit()));
     }
 
     private long now() {

@@ -11,6 +11,7 @@ import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * same bulkhead uses that permit, as unfinished work of the enclosing attempt. Attempts that are asynchronous or can
  * be abandoned borrow it one at a time; the others take a free permit, or wait for whichever permit comes first.
  */
-final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
+final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier {
     private static final long NOTHING = Admission.QUIET;
 
     private final BulkheadPolicy policy;
@@ -76,6 +77,13 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
     private void begin(AdmittedAttempt next) {
         attempt = next;
         run.unfinishedWork(next.work());
+        run.runningAttempts(this);
+    }
+
+    /** Returns the number of attempts whose outcome is still open. */
+    @Override
+    public int getAsInt() {
+        return Math.max(0, permits.running() - permits.lingering());
     }
 
     /** Makes the attempt a part of an enclosing attempt that has a permit. */
@@ -212,10 +220,6 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source {
                         : run.environment().scheduler().schedule(grace, expiry)::cancel);
         if (grace == 0) {
             work.end();
-        }
-        AdaptiveLimit adaptive = permits.adaptive();
-        if (adaptive != null && adaptive.isShedding() && !work.hasEnded()) {
-            adaptive.apply();
         }
     }
 

@@ -53,8 +53,7 @@ final class BulkheadPolicy implements Policy {
         graceNanos = nests ? Nanos.of(bulkhead.gracePeriod(), bulkhead.gracePeriodUnit()) : Long.MAX_VALUE;
         scope = new CallScope(name(), bulkhead.scope(), bulkhead.name(), context);
         if (scope.isKeyed()) {
-            KeyedPermits keys =
-                    scope.state(KeyedPermits.class, () -> new KeyedPermits(bulkhead, environment.clock()));
+            KeyedPermits keys = scope.state(KeyedPermits.class, () -> new KeyedPermits(bulkhead, environment.clock()));
             state = keys;
             admission = new KeyedBulkhead(this, scope, keys);
         } else {
@@ -177,8 +176,10 @@ final class BulkheadPolicy implements Policy {
      */
     int park(Permits permits, @Nullable AdmittedAttempt lender) {
         if (maxWaitNanos == 0) {
-            throw overLimit(permits, "that is the limit; raise value, or let calls wait by "
-                    + (method.isIntercepted() ? "@Asynchronous" : "maxWait"));
+            throw overLimit(
+                    permits,
+                    "that is the limit; raise value, or let calls wait by "
+                            + (method.isIntercepted() ? "@Asynchronous" : "maxWait"));
         }
         ParkedCall waiter = new ParkedCall();
         if (!permits.enqueue(waiter, bulkhead.waitingTaskQueue())) {
@@ -213,7 +214,8 @@ final class BulkheadPolicy implements Policy {
     }
 
     private RuntimeException queueFull(Permits permits) {
-        return overLimit(permits,
+        return overLimit(
+                permits,
                 bulkhead.waitingTaskQueue() + " are queued, which is the limit; raise value or waitingTaskQueue");
     }
 

@@ -90,7 +90,9 @@ public final class Permits implements BulkheadState {
      *     permit or there was a waiter
      */
     int take() {
-        return unsettled == 0 ? slots.take() : StripedPermits.NONE;
+        int cell = unsettled == 0 ? slots.take() : StripedPermits.NONE;
+        AdaptiveLimit measured = cell == StripedPermits.NONE ? adaptive : null;
+        return measured != null && measured.exhausted() ? take() : cell;
     }
 
     /** Releases a permit, which may then be {@linkplain Waiter#granted granted} to a waiter. */
@@ -148,7 +150,9 @@ public final class Permits implements BulkheadState {
     private void measure(int most, boolean followsLatency, Clock clock) {
         AdaptiveLimit known;
         synchronized (this) {
-            known = adaptive == null || adaptive.followsLatency() != followsLatency ? new AdaptiveLimit(this, most, followsLatency, clock) : adaptive;
+            known = adaptive == null || adaptive.followsLatency() != followsLatency
+                    ? new AdaptiveLimit(this, most, followsLatency, clock)
+                    : adaptive;
             adaptive = known;
         }
         known.upperBound(most);

@@ -11,7 +11,8 @@ package dev.reknit.runtime.bulkhead;
  *       falls to one within a timeout, and the server's queue drains.
  *   <li>An answer raises the limit: by one at the lowest latency seen, which doubles it in a round trip, and by less as
  *       latency rises. From a quarter of the way to the timeout, it grows only enough to discover new capacity.
- *   <li>The limit is lifted when no more than half of it has been used for {@value #QUIET_TIMEOUTS} timeouts.
+ *   <li>The limit is lifted when no more than half of it has been used for {@value #QUIET_TIMEOUTS} timeouts,
+ *       and at least ten seconds.
  * </ul>
  *
  * <p>A timeout does not count if an attempt that began later has been answered: the request was then lost or slow, and
@@ -28,6 +29,10 @@ final class TimeoutLimit {
     static final int CONSECUTIVE = 5;
     static final int QUIET_TIMEOUTS = 10;
 
+    // Lower bounds for the time in which the timeout has not been measured.
+    private static final long MIN_QUIET_NANOS = 10_000_000_000L;
+    private static final long MIN_BLOCKED_NANOS = 1_000_000_000L;
+
     /** The growth for each slow answer, and so the share of attempts that time out under steady overload. */
     private static final double MIN_GROWTH = 0.02;
 
@@ -39,6 +44,7 @@ final class TimeoutLimit {
     private long answeredStart;
 
     private long sinceNanos;
+    private long admittedNanos;
 
     /** When the limit was last needed. */
     private long neededNanos;
@@ -105,6 +111,7 @@ final class TimeoutLimit {
             }
             limit = running;
             sinceNanos = now;
+            admittedNanos = now;
             answeredStart = now - 1;
             fastestNanos = Long.MAX_VALUE;
             limiting = true;
@@ -119,13 +126,26 @@ final class TimeoutLimit {
         }
     }
 
-    /** Lifts the limit if it has not been needed for long, and returns whether it did. */
-    boolean expire(long now) {
-        if (!limiting || timeoutNanos == 0 || now - neededNanos <= QUIET_TIMEOUTS * timeoutNanos) {
+    /** Records the start of an attempt while there is a limit, and lifts the limit if it has not been needed for long. */
+    void admitted(long now) {
+        admittedNanos = now;
+        if (now - neededNanos > Math.max(MIN_QUIET_NANOS, QUIET_TIMEOUTS * timeoutNanos)) {
+            consecutive = 0;
+            limiting = false;
+        }
+    }
+
+    /**
+     * Records that no permit is free. Adds one if all have been held for longer than two timeouts, and returns whether
+     * it did. Open streams, lost replies and threads that ignore interrupts could otherwise keep the limit from rising.
+     */
+    boolean exhausted(long now, int running) {
+        neededNanos = now;
+        if (now - admittedNanos <= Math.max(MIN_BLOCKED_NANOS, 2 * timeoutNanos)) {
             return false;
         }
-        consecutive = 0;
-        limiting = false;
+        admittedNanos = now;
+        limit = Math.max(limit, running + 1);
         return true;
     }
 }
