@@ -1,7 +1,9 @@
 package dev.reknit.runtime;
 
 import dev.reknit.Key;
+import dev.reknit.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
+import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -135,6 +137,12 @@ public final class Declared {
             for (AnnotatedElement each : places) {
                 names.addAll(MetaAnnotations.mentionedBy(each));
             }
+            // The annotation itself is out of reach for a lambda, or behind a carrier that is absent at run time.
+            for (String each : guards == null ? new String[0] : guards.explicit()) {
+                if (each.endsWith(ResilientParts.MARKER)) {
+                    names.add(MetaAnnotations.RESILIENT);
+                }
+            }
             mentioned = names;
         }
         return names.contains(simpleName);
@@ -173,7 +181,7 @@ public final class Declared {
         if (annotation == null) {
             return Set.of();
         }
-        Set<String> names = SyntheticAnnotation.explicit(annotation);
+        Set<String> names = new HashSet<>();
         List<String> recorded = guards == null || !woven().contains(type.getSimpleName())
                 ? List.of(Guards.UNKNOWN)
                 : List.of(guards.explicit());
@@ -185,6 +193,9 @@ public final class Declared {
         recorded.stream()
                 .filter(each -> each.startsWith(prefix))
                 .forEach(each -> names.add(each.substring(prefix.length())));
+        if (!names.contains(ResilientParts.MARKER)) {
+            names.addAll(SyntheticAnnotation.explicit(annotation));
+        }
         return names;
     }
 
@@ -196,6 +207,9 @@ public final class Declared {
         Annotation annotation = element == null ? null : MetaAnnotations.by(element, type);
         if (element == null || annotation == null) {
             return Set.of();
+        }
+        if (MetaAnnotations.isPart(element, type)) {
+            return ResilientPolicies.explicit(explicit(element, Resilient.class), type);
         }
         Set<String> names = SyntheticAnnotation.explicit(annotation);
         names.addAll(WrittenAttributes.of(Objects.requireNonNull(MetaAnnotations.bearer(element, type)), type));
@@ -249,7 +263,7 @@ public final class Declared {
         for (AnnotatedElement each : places) {
             // On a class, @Redundant declares replicas and does not apply to methods.
             if ((!ownName(type).equals("Redundant") || each instanceof Method)
-                    && MetaAnnotations.bearer(each, type) != null) {
+                    && (MetaAnnotations.bearer(each, type) != null || MetaAnnotations.isPart(each, type))) {
                 return each;
             }
         }

@@ -72,7 +72,10 @@ public final class Guard {
         void make() throws X;
     }
 
-    /** Returns a policy with the defaults of its annotation, for {@link #of}. */
+    /**
+     * Returns a policy with the defaults of its annotation, for {@link #of}. {@link dev.reknit.Resilient} stands for
+     * those of its parts that the guard does not have otherwise.
+     */
     public static <A extends Annotation> PolicySettings<A> policy(Class<A> annotation) {
         return PolicySettings.of(annotation);
     }
@@ -157,10 +160,7 @@ public final class Guard {
 
             PlanBuilder.link(blocking, null, Environment.current(), null);
             PlanBuilder.link(asynchronous, null, Environment.current(), null);
-            Configuration.addGuard(
-                    site.owner(),
-                    site.member(),
-                    policies.stream().map(each -> each.type().getSimpleName()).toList());
+            Configuration.addGuard(site.owner(), site.member(), blocking.names());
             return new Guard(site, blocking, asynchronous);
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException("Guard " + site + ": " + wrong.getMessage(), wrong);
@@ -172,6 +172,7 @@ public final class Guard {
         Set<Class<?>> seen = new HashSet<>();
         for (PolicySettings<?> each : policies) {
             if (!known.contains(each.type())
+                    && !each.isResilient()
                     && each.type() != Configured.class
                     && !Policies.QUALIFIERS.contains(each.type())) {
                 throw new IllegalArgumentException(

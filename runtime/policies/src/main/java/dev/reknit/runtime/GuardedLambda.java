@@ -1,6 +1,8 @@
 package dev.reknit.runtime;
 
 import dev.reknit.Key;
+import dev.reknit.Resilient;
+import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
 import java.lang.annotation.Annotation;
@@ -41,9 +43,16 @@ final class GuardedLambda implements Guarded, GuardTarget {
         this.site = site;
         this.asynchronous = asynchronous;
         for (PolicySettings<?> each : policies) {
-            names.add(each.type().getSimpleName());
             settings.put(each.type(), each);
-            annotations.put(each.type(), each.annotation());
+            if (each.isResilient()) {
+                names.add(MetaAnnotations.RESILIENT);
+            }
+            for (Annotation policy : each.isResilient()
+                    ? ResilientPolicies.remaining(each.annotation(), policies)
+                    : List.of(each.annotation())) {
+                names.add(policy.annotationType().getSimpleName());
+                annotations.put(policy.annotationType(), policy);
+            }
         }
         this.order = ordered ? List.copyOf(names) : List.of();
     }
@@ -112,6 +121,19 @@ final class GuardedLambda implements Guarded, GuardTarget {
     @Override
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         return type.cast(annotations.get(type));
+    }
+
+    /** Returns the simple names of the annotations. */
+    List<String> names() {
+        return List.copyOf(names);
+    }
+
+    /** Returns the attributes of one of the annotations that the application has set. */
+    Set<String> explicit(Annotation policy) {
+        PolicySettings<?> whole = settings.containsKey(policy.annotationType()) ? null : settings.get(Resilient.class);
+        return whole == null
+                ? SyntheticAnnotation.explicit(policy)
+                : ResilientPolicies.explicit(SyntheticAnnotation.explicit(whole.annotation()), policy.annotationType());
     }
 
     /** Returns the name that {@link PolicySettings#importedAs} has given to a policy; null for none. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.internal.CarriedAttributes;
 import java.lang.annotation.Annotation;
@@ -27,14 +28,29 @@ import org.jspecify.annotations.Nullable;
 final class MetaAnnotations {
     private static final String ALIAS = "AliasFor";
 
+    /** Compared by name, so that the annotation is loaded only if it is used. */
+    static final String RESILIENT = "Resilient";
+
     private MetaAnnotations() {}
 
     /** Returns an annotation that is on an element, directly or through a carrier; null if there is none. */
     static <A extends Annotation> @Nullable A by(AnnotatedElement element, Class<A> type) {
         A own = element.getDeclaredAnnotation(type);
-        return own != null || bearer(element, type) == null
-                ? own
-                : by(element.getDeclaredAnnotations(), type, new HashSet<>());
+        if (own != null) {
+            return own;
+        }
+        if (bearer(element, type) != null) {
+            return by(element.getDeclaredAnnotations(), type, new HashSet<>());
+        }
+        Annotation whole = isPart(element, type) ? by(element, Resilient.class) : null;
+        return whole == null ? null : ResilientPolicies.part(whole, type);
+    }
+
+    /** Returns whether an element has an annotation only as a part of {@link Resilient}. */
+    static boolean isPart(AnnotatedElement element, Class<? extends Annotation> type) {
+        return mentionedBy(element).contains(RESILIENT)
+                && ResilientPolicies.PARTS.contains(type)
+                && bearer(element, type) == null;
     }
 
     private static <A extends Annotation> @Nullable A by(Annotation[] borne, Class<A> type, Set<Class<?>> seen) {
@@ -78,10 +94,15 @@ final class MetaAnnotations {
         return null;
     }
 
-    /** Returns the simple names of Reknit's annotations that are written on an element or on its carriers. */
+    /** Returns the simple names of Reknit's annotations on an element or its carriers, and of their parts. */
     static Set<String> mentionedBy(AnnotatedElement element) {
         Set<String> names = new HashSet<>();
         collect(element, names, new HashSet<>());
+        if (names.contains(RESILIENT)) {
+            for (Class<?> each : ResilientPolicies.PARTS) {
+                names.add(each.getSimpleName());
+            }
+        }
         return names;
     }
 

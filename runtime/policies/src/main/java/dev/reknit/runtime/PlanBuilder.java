@@ -14,8 +14,10 @@ import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.UnreachedDurations;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -227,13 +229,15 @@ final class PlanBuilder {
             return null;
         }
         effective.put(name, annotation);
-        return configured == null
-                ? factory.create(annotation, context)
-                : factory.create(
-                        annotation,
-                        context,
-                        configured.options(
-                                written, method.isOfMethod(factory.annotation()), new Explicit(method, written)));
+        Map<String, Object> options = configured == null
+                ? Map.of()
+                : configured.options(written, method.isOfMethod(factory.annotation()), new Explicit(method, written));
+        if (method.mentions(MetaAnnotations.RESILIENT)
+                && new Explicit(method, written).get().contains(ResilientParts.MARKER)) {
+            options = new HashMap<>(options);
+            options.put(ResilientParts.MARKER, true);
+        }
+        return factory.create(annotation, context, options);
     }
 
     /** Returns an annotation with the configured values applied; null if the configuration disables the annotation. */
@@ -249,7 +253,9 @@ final class PlanBuilder {
         public Set<String> get() {
             return method instanceof GuardedMethod
                     ? Declared.of(method.method(), method.site().owner()).explicit(written.annotationType())
-                    : SyntheticAnnotation.explicit(written);
+                    : method instanceof GuardedLambda lambda
+                            ? lambda.explicit(written)
+                            : SyntheticAnnotation.explicit(written);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;
@@ -157,6 +158,10 @@ public final class PolicySettings<A extends Annotation> {
     @Nullable
     String importedName() {
         return importedName;
+    }
+
+    boolean isResilient() {
+        return type.getSimpleName().equals(MetaAnnotations.RESILIENT) && type == Resilient.class;
     }
 
     Class<A> type() {

@@ -7,6 +7,7 @@ import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.PolicyOptions.Kind;
 import dev.reknit.runtime.internal.PolicyOptions.Option;
+import dev.reknit.runtime.internal.ResilientParts;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
@@ -173,7 +174,9 @@ public final class Overrides {
                 selected,
                 overriding,
                 new Lookup(settings),
-                library == null ? null : imported(library, policy, instance));
+                library == null || explicit.get().contains(ResilientParts.MARKER)
+                        ? null
+                        : imported(library, policy, instance));
         return withDefaults(overridden, defaults);
     }
 
@@ -197,6 +200,7 @@ public final class Overrides {
             Setting found = each.kind() == Kind.FLAG ? own(policy, each.name(), onMethod, selected) : null;
             if (found == null
                     && library != null
+                    && !explicit.get().contains(ResilientParts.MARKER)
                     && !explicit.get().contains(each.attribute())
                     && own(policy, each.attribute(), onMethod, selected) == null) {
                 found = imported(library, policy, instance).apply(policy + "/" + each.name());
