@@ -9,6 +9,7 @@ import dev.reknit.Hedge;
 import dev.reknit.Journaled;
 import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
+import dev.reknit.Resilient;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.Declared;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Detects and reports annotations that AspectJ weaving cannot support. */
 final class Refusals {
     private static final List<Class<? extends Annotation>> ON_CLASSES = List.of(
+            Resilient.class,
             Fallback.class,
             Retry.class,
             CircuitBreaker.class,

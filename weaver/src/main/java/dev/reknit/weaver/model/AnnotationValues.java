@@ -53,14 +53,14 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
      *     for arrays
      */
     public AnnotationValues with(Map<String, Object> changes) {
-        Map<String, Object> values = new LinkedHashMap<>(written.values());
+        Map<String, Object> values = new LinkedHashMap<>();
         changes.forEach((attribute, value) -> values.put(attribute, modelled(value)));
-        return new AnnotationValues(type, new AnnotationModel(written.descriptor(), values));
+        return new AnnotationValues(type, written.with(values));
     }
 
-    /** Whether a value was written, rather than left to its default. */
+    /** Whether a value was written, rather than left to its default or preset. */
     public boolean isWritten(String attribute) {
-        return written.values().containsKey(attribute);
+        return written.chosen().containsKey(attribute);
     }
 
     /** Whether a value equals the default, even if it was written explicitly. */

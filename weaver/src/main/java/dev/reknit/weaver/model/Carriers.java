@@ -1,6 +1,7 @@
 package dev.reknit.weaver.model;
 
 import dev.reknit.runtime.internal.CarriedAttributes;
+import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,9 +60,28 @@ final class Carriers {
 
     /**
      * Finds the annotation with the given descriptor among the meta-annotations of the given annotations; returns empty
-     * if there is none.
+     * if there is none. The parts of {@code @Resilient} rank last.
      */
     Optional<Found> find(List<AnnotationModel> borne, String descriptor) {
+        Optional<Found> found = carried(borne, descriptor);
+        if (found.isPresent() || borne.isEmpty() || !descriptor.startsWith(Marks.PACKAGE)) {
+            return found;
+        }
+        Map<String, String> attributes =
+                ResilientParts.attributes(descriptor.substring(Marks.PACKAGE.length(), descriptor.length() - 1));
+        if (attributes.isEmpty()) {
+            return found;
+        }
+        AnnotationModel direct = AnnotationModel.find(borne, Marks.RESILIENT).orElse(null);
+        Found whole = direct != null
+                ? new Found(direct, Marks.RESILIENT)
+                : carried(borne, Marks.RESILIENT).orElse(null);
+        return whole == null
+                ? found
+                : Optional.of(new Found(Presets.part(whole.annotation, descriptor, attributes), whole.by));
+    }
+
+    private Optional<Found> carried(List<AnnotationModel> borne, String descriptor) {
         for (AnnotationModel each : borne) {
             if (!Marks.isOurs(nameOf(each.descriptor()))) {
                 AnnotationModel carried = find(each, descriptor, new HashSet<>());

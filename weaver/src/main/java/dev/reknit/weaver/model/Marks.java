@@ -17,6 +17,9 @@ public final class Marks {
     /** The descriptor of SpotBugs' annotation, which must accompany a method's code when that is moved or copied. */
     public static final String SUPPRESSION = "Ledu/umd/cs/findbugs/annotations/SuppressFBWarnings;";
 
+    /** The descriptor of the annotation that stands for four policies. */
+    public static final String RESILIENT = "Ldev/reknit/Resilient;";
+
     /** The prefix of the names of generated members. */
     public static final String PREFIX = "reknit$";
 

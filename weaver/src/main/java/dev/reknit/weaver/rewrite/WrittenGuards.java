@@ -1,6 +1,7 @@
 package dev.reknit.weaver.rewrite;
 
 import dev.reknit.runtime.Guards;
+import dev.reknit.runtime.internal.ResilientParts;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.select.Applied;
 import dev.reknit.weaver.select.MethodPlan;
@@ -40,9 +41,13 @@ final class WrittenGuards {
             String name = each.values().name();
             if (attempts) {
                 names.add(name);
+                boolean isPart = each.values().written().presets() != null;
+                if (isPart) {
+                    explicit.add(name + "." + ResilientParts.MARKER);
+                }
                 for (String attribute :
-                        new TreeSet<>(each.values().written().values().keySet())) {
-                    if (each.values().isDefault(attribute)) {
+                        new TreeSet<>(each.values().written().chosen().keySet())) {
+                    if (isPart || each.values().isDefault(attribute)) {
                         explicit.add(name + "." + attribute);
                     }
                 }

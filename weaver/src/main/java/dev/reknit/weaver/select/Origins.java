@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the annotations that apply to the methods and lambdas of a class, and their origins. Not thread-safe. */
 final class Origins {
+    private static final String RESILIENT = "@dev.reknit.Resilient";
+
     private final ClassModel type;
     private final ClassIndex index;
     private final Declarations declarations;
@@ -111,6 +113,10 @@ final class Origins {
      */
     boolean isElsewhere(Applied applied) {
         String from = applied.inheritedFrom();
+        if (from != null && from.endsWith(RESILIENT)) {
+            // Its parts count as written in its place.
+            from = from.equals(RESILIENT) ? null : from.substring(0, from.indexOf(' ' + RESILIENT));
+        }
         return from != null
                 && (from.indexOf('@') >= 0
                         || from.indexOf('(') >= 0

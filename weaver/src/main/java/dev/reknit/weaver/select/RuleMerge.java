@@ -54,7 +54,7 @@ final class RuleMerge {
         String first = null;
         boolean changed = false;
         if (own != null) {
-            values.putAll(own.values().written().values());
+            values.putAll(own.values().written().chosen());
         }
         for (Added each : added) {
             if (each.annotation().descriptor().equals(guard.descriptor())) {
@@ -65,8 +65,11 @@ final class RuleMerge {
         if (first == null || (own != null && !changed)) {
             return own;
         }
-        AnnotationValues merged =
-                new AnnotationValues(guard.annotation(), new AnnotationModel(guard.descriptor(), values));
+        AnnotationValues merged = new AnnotationValues(
+                guard.annotation(),
+                own == null
+                        ? new AnnotationModel(guard.descriptor(), values)
+                        : own.values().written().with(values));
         return own == null
                 ? new Applied(guard, merged, Applied.Source.RULE, null, first, origins)
                 : new Applied(guard, merged, own.source(), own.inheritedFrom(), null, origins);

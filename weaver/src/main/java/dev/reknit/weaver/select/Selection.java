@@ -4,6 +4,7 @@ import dev.reknit.Classify;
 import dev.reknit.FormerNames;
 import dev.reknit.Key;
 import dev.reknit.Replicated;
+import dev.reknit.Resilient;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.DeferredWork;
@@ -123,10 +124,14 @@ public final class Selection {
         for (MethodModel each : type.methods()) {
             borne.addAll(each.annotations());
         }
+        List<Class<? extends Annotation>> policies = new ArrayList<>(List.of(Resilient.class));
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
-            Optional<AnnotationModel> found = AnnotationModel.find(borne, guard.descriptor());
+            policies.add(guard.annotation());
+        }
+        for (Class<? extends Annotation> policy : policies) {
+            Optional<AnnotationModel> found = AnnotationModel.find(borne, Type.getDescriptor(policy));
             if (found.isPresent()) {
-                AnnotationValues values = new AnnotationValues(guard.annotation(), found.get());
+                AnnotationValues values = new AnnotationValues(policy, found.get());
                 Problems passedOver = new Problems();
                 passedOver.warning(
                         WeaveCode.ANNOTATION_NOT_APPLIED, new Subject(type, null, null, values, index), MADE);

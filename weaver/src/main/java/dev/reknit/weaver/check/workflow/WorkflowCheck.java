@@ -26,6 +26,7 @@ public final class WorkflowCheck implements Check {
             "Locked",
             "RateLimit",
             "Redundant",
+            "Resilient",
             "Retry",
             "Timeout");
 
