@@ -66,6 +66,9 @@ public final class Breaker implements Viewed {
     /** Null until a call has failed or was nested. */
     private volatile @Nullable NestedCounting counting;
 
+    /** Null until {@link #stillRunning} is called. */
+    private volatile @Nullable EarlyFailures early;
+
     /**
      * Creates a closed breaker.
      *
@@ -219,7 +222,12 @@ public final class Breaker implements Viewed {
             if (!failed) {
                 closed.endSeries();
             }
-            String reason = closed.record(failed, slow, now);
+            String failing = closed.recordFailed(failed, now);
+            String slowing = closed.recordSlow(slow, now);
+            EarlyFailures known = early;
+            boolean waits =
+                    known != null && !known.opens(failed, failing != null, PackedCounts.marked(closed.failures(now)));
+            String reason = failing == null || waits ? slowing : failing;
             if (reason != null) {
                 open(closed, reason, timed ? now : clock.nanoTime());
             }
@@ -295,6 +303,16 @@ public final class Breaker implements Viewed {
                 return;
             }
         }
+    }
+
+    /** Reports how many other attempts are running, for {@link EarlyFailures}. Call it before {@link #ended}. */
+    void stillRunning(int attempts) {
+        EarlyFailures known = early;
+        if (known == null) {
+            known = new EarlyFailures();
+            early = known;
+        }
+        known.running(attempts);
     }
 
     /** Keeps a failure for the rejections that may follow. Call it before {@link #ended}. */

@@ -87,6 +87,9 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
             Ending ending = Ending.NEUTRAL;
             try {
                 ending = policy.judge(breaker, ticket, run);
+                if (policy.awaitsRunning()) {
+                    breaker.stillRunning(run.runningAttempts());
+                }
             } finally {
                 leave(ending, (passesOn ? InnerTally.FAILED : 0) | (quiet ? InnerTally.QUIET : 0));
             }

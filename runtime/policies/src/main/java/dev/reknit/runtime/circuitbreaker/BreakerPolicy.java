@@ -20,6 +20,7 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.internal.PolicyOptions;
+import dev.reknit.runtime.internal.ResilientParts;
 import dev.reknit.runtime.metrics.BreakerMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.time.Clock;
@@ -35,6 +36,7 @@ final class BreakerPolicy implements Policy {
     private final int number = Math.max(1, NUMBERS.incrementAndGet() & Integer.MAX_VALUE);
     private final BreakerSettings settings;
     private final BreakerFailures failures;
+    private final boolean awaitsRunning;
     private final String name;
     private final Guarded method;
     private final Site site;
@@ -58,6 +60,7 @@ final class BreakerPolicy implements Policy {
     BreakerPolicy(CircuitBreaker breaker, PlanContext context, Map<String, Object> options) {
         settings = BreakerSettings.of(breaker, Boolean.TRUE.equals(options.get(PolicyOptions.TRIALS_BY_RATIO)));
         failures = new BreakerFailures(breaker, context.method(), options);
+        awaitsRunning = options.containsKey(ResilientParts.MARKER);
         name = breaker.name();
         method = context.method();
         nests = !method.isIntercepted();
@@ -71,6 +74,11 @@ final class BreakerPolicy implements Policy {
         ofName = name.isEmpty()
                 ? null
                 : context.named(name, NamedSettings.class, NamedSettings::new).new Use(name, settings, context);
+    }
+
+    /** Returns whether {@link EarlyFailures} applies, as it does to the breaker of {@code @Resilient}. */
+    boolean awaitsRunning() {
+        return awaitsRunning;
     }
 
     /**
