@@ -123,6 +123,7 @@
                         <include>dev.reknit.runtime.redundancy.PoolOutageTest</include>
                         <include>dev.reknit.runtime.redundancy.PoolTestingTest</include>
                         <include>dev.reknit.runtime.retry.FailureCostTest</include>
+                        <include>dev.reknit.runtime.resilient</include>
                         <include>dev.reknit.runtime.scope</include>
                         <include>dev.reknit.runtime.timeout.WorkersInVirtualTimeTest</include>
                     </includes>
