@@ -123,6 +123,11 @@
             <artifactId>failsafe</artifactId>
             <version>${failsafe.version}</version>
         </dependency>
+        <dependency>
+            <groupId>com.netflix.concurrency-limits</groupId>
+            <artifactId>concurrency-limits-core</artifactId>
+            <version>0.5.4</version>
+        </dependency>
         <!-- Pools: the balancers of clients. -->
         <dependency>
             <groupId>io.grpc</groupId>

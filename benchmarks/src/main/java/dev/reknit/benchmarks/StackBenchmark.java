@@ -8,7 +8,7 @@ import org.openjdk.jmh.annotations.Setup;
 
 /** Measures a successful call through a retry, a breaker and a bulkhead, none of which has to intervene. */
 public class StackBenchmark extends SiteBenchmark {
-    @Param({"Plain", "Reknit", "ReknitAspectJ", "Guard", "Resilience4j", "Failsafe", "SmallRye"})
+    @Param({"Plain", "Reknit", "ReknitResilient", "ReknitAspectJ", "Guard", "Resilience4j", "Failsafe", "SmallRye"})
     public String by = "";
 
     @Setup

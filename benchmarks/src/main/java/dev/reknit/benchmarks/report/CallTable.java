@@ -37,6 +37,7 @@ final class CallTable {
             case "ByHand" -> "by hand";
             case "Plain", "Unguarded" -> "unguarded";
             case "Guard" -> "Reknit's `Guard`";
+            case "ReknitResilient" -> "Reknit's `@Resilient`";
             case "ReknitAspectJ" -> "Reknit by AspectJ";
             case "AspectJ" -> "jcabi";
             default -> by;

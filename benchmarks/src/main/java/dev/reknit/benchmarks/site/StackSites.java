@@ -6,6 +6,7 @@ import dev.failsafe.FailsafeExecutor;
 import dev.failsafe.RetryPolicy;
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Resilient;
 import dev.reknit.Retry;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
@@ -29,6 +30,19 @@ public final class StackSites {
         @Retry(jitter = 0)
         @CircuitBreaker
         @Bulkhead(10)
+        public String get(String key) {
+            return work.get(key);
+        }
+    }
+
+    /** The three policies and a timeout, by one annotation. */
+    public static final class ReknitResilient extends Site {
+        public ReknitResilient(Work work) {
+            super(work);
+        }
+
+        @Override
+        @Resilient
         public String get(String key) {
             return work.get(key);
         }

@@ -1,0 +1,66 @@
+package dev.reknit.benchmarks.incident;
+
+import static dev.reknit.runtime.Guard.policy;
+
+import dev.reknit.Bulkhead;
+import dev.reknit.CircuitBreaker;
+import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.Resilient;
+import dev.reknit.Retry;
+import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.PolicySettings;
+
+/** A guard with one setting for all incidents. */
+enum Contender {
+    NONE("no guard"),
+    RESILIENT("@Resilient"),
+    RETRY("@Retry"),
+    RETRY_BREAKER("@Retry @CircuitBreaker"),
+    ADAPTIVE("adaptive @Bulkhead"),
+    RESILIENCE4J("Resilience4j"),
+    RESILIENCE4J_TUNED("Resilience4j tuned"),
+    FAILSAFE("Failsafe"),
+    FAILSAFE_TUNED("Failsafe tuned"),
+    NETFLIX("Netflix"),
+    NETFLIX_TUNED("Netflix tuned");
+
+    final String title;
+
+    Contender(String title) {
+        this.title = title;
+    }
+
+    Endpoint guard(Client client) {
+        return switch (this) {
+            case NONE -> client;
+            case RESILIENT ->
+                reknit(
+                        client,
+                        client.server(),
+                        policy(Resilient.class).with(Resilient::timeout, client.timeoutMillis()));
+            case RETRY -> reknit(client, client, policy(Retry.class));
+            case RETRY_BREAKER ->
+                reknit(
+                        client,
+                        client,
+                        policy(Retry.class).with(Retry::abortOn, CircuitBreakerOpenException.class),
+                        policy(CircuitBreaker.class));
+            case ADAPTIVE ->
+                reknit(
+                        client,
+                        client,
+                        policy(Bulkhead.class)
+                                .with(Bulkhead::value, 2_000)
+                                .with(Bulkhead::waitingTaskQueue, 0)
+                                .with(Bulkhead::adaptive, true));
+            case RESILIENCE4J, RESILIENCE4J_TUNED -> Peers.resilience4j(client, this == RESILIENCE4J_TUNED);
+            case FAILSAFE, FAILSAFE_TUNED -> Peers.failsafe(client, this == FAILSAFE_TUNED);
+            case NETFLIX, NETFLIX_TUNED -> Peers.netflix(client, this == NETFLIX_TUNED);
+        };
+    }
+
+    private static Endpoint reknit(Client client, Endpoint target, PolicySettings<?>... policies) {
+        Guard guard = Guard.of(Contender.class, client.name(), policies);
+        return () -> guard.stage(target::send).toCompletableFuture();
+    }
+}

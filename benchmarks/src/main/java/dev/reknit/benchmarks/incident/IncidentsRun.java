@@ -1,0 +1,134 @@
+package dev.reknit.benchmarks.incident;
+
+import dev.reknit.benchmarks.incident.Incident.Traffic;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/** Runs each {@link Contender} through each {@link Incident}, and prints Markdown tables. See {@code incidents.sh}. */
+public final class IncidentsRun {
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "rates",
+            "200,2,2000",
+            "clients",
+            "1,10",
+            "incidents",
+            ".*",
+            "guards",
+            ".*",
+            "http",
+            "false",
+            "seed",
+            "1",
+            "plot",
+            "");
+
+    private final Map<String, String> options = new HashMap<>(DEFAULTS);
+
+    private IncidentsRun(String[] arguments) {
+        for (String each : arguments) {
+            String[] pair = each.split("=", 2);
+            if (pair.length < 2 || options.put(pair[0], pair[1]) == null) {
+                throw new IllegalArgumentException("Unknown option " + each + "; the defaults are " + DEFAULTS);
+            }
+        }
+    }
+
+    /** Takes options of the form {@code name=value}. */
+    public static void main(String[] arguments) throws IOException {
+        new IncidentsRun(arguments).run();
+    }
+
+    private void run() throws IOException {
+        Map<String, Function<Client, Endpoint>> guards = new LinkedHashMap<>();
+        for (Contender each : Contender.values()) {
+            guards.put(each.title, each::guard);
+        }
+        for (String rate : option("rates").split(",", -1)) {
+            for (String clients : option("clients").split(",", -1)) {
+                Traffic traffic = Traffic.of(Integer.parseInt(rate), Integer.parseInt(clients));
+                compare(
+                        rate + " calls a second, clients: " + clients,
+                        Incident.standard(traffic),
+                        guards,
+                        Incident::possible);
+            }
+        }
+        Traffic traffic = Traffic.of(200, 1);
+        compare("A pool of five, 200 calls a second", Pools.incidents(traffic), Pools.guards(traffic), any -> 100);
+    }
+
+    private void compare(
+            String title,
+            List<Incident> incidents,
+            Map<String, Function<Client, Endpoint>> guards,
+            ToDoubleFunction<Incident> possible)
+            throws IOException {
+        Map<Incident, Map<String, Outcomes>> rows = new LinkedHashMap<>();
+        for (Incident incident : incidents) {
+            guards.forEach((name, guard) -> {
+                if (incident.name().matches(option("incidents")) && name.matches(option("guards"))) {
+                    rows.computeIfAbsent(incident, any -> new LinkedHashMap<>()).put(name, measure(incident, guard));
+                }
+            });
+        }
+        if (rows.isEmpty()) {
+            return;
+        }
+        System.out.println("## " + title + "\n");
+        print(
+                "% answered (possible)",
+                rows,
+                each -> each.name() + " (" + Math.round(possible.applyAsDouble(each)) + ")",
+                Outcomes::answered,
+                "%.0f");
+        print("99th percentile, ms", rows, Incident::name, Outcomes::p99Millis, "%,.0f");
+        print("requests for 100 calls", rows, Incident::name, Outcomes::load, "%.0f");
+        print("seconds to recover", rows, Incident::name, Outcomes::recoverySeconds, "%.1f");
+        if (!option("plot").isEmpty()) {
+            var first = rows.entrySet().iterator().next();
+            Files.writeString(Path.of(option("plot")), TimePlot.of(first.getKey(), first.getValue()));
+        }
+    }
+
+    private Outcomes measure(Incident incident, Function<Client, Endpoint> guard) {
+        long seed = Long.parseLong(option("seed"));
+        return Boolean.parseBoolean(option("http"))
+                ? Trial.overHttp(incident, guard, seed)
+                : Trial.inVirtualTime(incident, guard, seed);
+    }
+
+    private static void print(
+            String title,
+            Map<Incident, Map<String, Outcomes>> rows,
+            Function<Incident, String> label,
+            ToDoubleFunction<Outcomes> figure,
+            String format) {
+        StringBuilder body = new StringBuilder();
+        rows.forEach((incident, row) -> {
+            List<String> cells = row.values().stream()
+                    .map(figure::applyAsDouble)
+                    .map(value -> value.isNaN() ? "" : String.format(Locale.ROOT, format, value))
+                    .toList();
+            if (!cells.stream().allMatch(String::isEmpty)) {
+                body.append("| " + label.apply(incident) + " | " + String.join(" | ", cells) + " |\n");
+            }
+        });
+        if (!body.isEmpty()) {
+            var columns = rows.values().iterator().next().keySet();
+            System.out.println("| " + title + " | " + String.join(" | ", columns) + " |\n|---|"
+                    + "--:|".repeat(columns.size()) + "\n" + body);
+        }
+    }
+
+    private String option(String name) {
+        return options.getOrDefault(name, "");
+    }
+}

@@ -1,0 +1,166 @@
+package dev.reknit.benchmarks.incident;
+
+import com.netflix.concurrency.limits.Limiter;
+import com.netflix.concurrency.limits.limit.AIMDLimit;
+import com.netflix.concurrency.limits.limiter.SimpleLimiter;
+import dev.failsafe.CircuitBreakerOpenException;
+import dev.failsafe.Failsafe;
+import dev.failsafe.Policy;
+import dev.failsafe.RetryPolicy;
+import dev.failsafe.spi.DefaultScheduledFuture;
+import dev.failsafe.spi.Scheduler;
+import io.github.resilience4j.bulkhead.Bulkhead;
+import io.github.resilience4j.bulkhead.BulkheadConfig;
+import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.core.IntervalFunction;
+import io.github.resilience4j.retry.Retry;
+import io.github.resilience4j.retry.RetryConfig;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/**
+ * Other libraries, on the clock of the event loop. Their tuned settings copy the retry and the breaker of
+ * {@code @Resilient} as far as possible.
+ */
+final class Peers {
+    /** A bulkhead that suits one client at 200 calls a second, also during the overload. */
+    private static final int PERMITS = 40;
+
+    private static final int ATTEMPTS = 5;
+
+    private Peers() {}
+
+    static Endpoint resilience4j(Client client, boolean tuned) {
+        InstantSource time = () -> Instant.EPOCH.plusNanos(client.loop().nanoTime());
+        CircuitBreakerConfig.Builder settings = CircuitBreakerConfig.custom().clock(time.withZone(ZoneOffset.UTC));
+        if (tuned) {
+            settings.failureRateThreshold(95)
+                    .permittedNumberOfCallsInHalfOpenState(1)
+                    .waitIntervalFunctionInOpenState(IntervalFunction.ofExponentialBackoff(100, 1.25, 1_000));
+        }
+        Supplier<CompletionStage<String>> attempt =
+                CircuitBreaker.of(client.name(), settings.build()).decorateCompletionStage(client::send);
+        if (!tuned) {
+            return retrying(RetryConfig.ofDefaults(), attempt, client);
+        }
+        Bulkhead bulkhead = Bulkhead.of(
+                client.name(),
+                BulkheadConfig.custom().maxConcurrentCalls(PERMITS).build());
+        return retrying(tunedRetry(), Bulkhead.decorateCompletionStage(bulkhead, attempt), client);
+    }
+
+    private static RetryConfig tunedRetry() {
+        return RetryConfig.custom()
+                .maxAttempts(ATTEMPTS)
+                .intervalFunction(IntervalFunction.ofExponentialRandomBackoff(100, 2, 0.5))
+                .ignoreExceptions(CallNotPermittedException.class)
+                .build();
+    }
+
+    private static Endpoint retrying(RetryConfig settings, Supplier<CompletionStage<String>> attempt, Client client) {
+        Retry retry = Retry.of(client.name(), settings);
+        return () -> {
+            RetriedCall call = new RetriedCall(retry.asyncContext(), attempt, client.loop(), new CompletableFuture<>());
+            call.run();
+            return call.result;
+        };
+    }
+
+    /** Schedules the retries on which Resilience4j decides. */
+    private record RetriedCall(
+            Retry.AsyncContext<String> context,
+            Supplier<CompletionStage<String>> attempt,
+            EventLoop loop,
+            CompletableFuture<String> result)
+            implements Runnable {
+        @Override
+        public void run() {
+            attempt.get().whenComplete((value, failure) -> {
+                if (failure == null) {
+                    result.complete(value);
+                    return;
+                }
+                long delayMillis =
+                        context.onError(failure instanceof CompletionException ? failure.getCause() : failure);
+                if (delayMillis < 0) {
+                    result.completeExceptionally(failure);
+                } else {
+                    loop.schedule(delayMillis * EventLoop.MILLISECOND, this);
+                }
+            });
+        }
+    }
+
+    /** Failsafe's breaker reads the system clock, so the event loop ends its delay. */
+    static Endpoint failsafe(Client client, boolean tuned) {
+        long delayNanos = (tuned ? 1 : 60) * EventLoop.SECOND;
+        AtomicReference<dev.failsafe.CircuitBreaker<String>> built = new AtomicReference<>();
+        var settings = dev.failsafe.CircuitBreaker.<String>builder()
+                .withDelay(Duration.ofDays(1))
+                .onOpen(event -> client.loop().schedule(delayNanos, Objects.requireNonNull(built.get())::halfOpen));
+        var retry = RetryPolicy.<String>builder();
+        if (tuned) {
+            settings.withFailureThreshold(95, 100).withSuccessThreshold(1);
+            retry.withMaxAttempts(ATTEMPTS)
+                    .withBackoff(Duration.ofMillis(100), Duration.ofMinutes(1))
+                    .withJitter(0.5)
+                    .abortOn(CircuitBreakerOpenException.class);
+        }
+        var breaker = settings.build();
+        built.set(breaker);
+        Scheduler scheduler = (task, delay, unit) -> {
+            client.loop().schedule(unit.toNanos(delay), new FutureTask<>(task));
+            return new DefaultScheduledFuture<>();
+        };
+        List<Policy<String>> policies = tuned
+                ? List.of(retry.build(), dev.failsafe.Bulkhead.of(PERMITS), breaker)
+                : List.of(retry.build(), breaker);
+        var executor = Failsafe.with(policies).with(scheduler);
+        return () -> executor.getStageAsync(client::send);
+    }
+
+    /** The default is Vegas. The tuned setting is AIMD, inside Resilience4j's retry since the library has none. */
+    static Endpoint netflix(Client client, boolean tuned) {
+        SimpleLimiter.Builder settings = SimpleLimiter.newBuilder().nanoClock(client.loop()::nanoTime);
+        if (tuned) {
+            settings.limit(AIMDLimit.newBuilder()
+                    .minLimit(1)
+                    .maxLimit(2_000)
+                    .timeout(client.timeoutNanos() * 4 / 5, TimeUnit.NANOSECONDS)
+                    .build());
+        }
+        Limiter<String> limiter = settings.build();
+        return tuned ? retrying(tunedRetry(), () -> limited(limiter, client), client) : () -> limited(limiter, client);
+    }
+
+    private static CompletableFuture<String> limited(Limiter<String> limiter, Client client) {
+        Limiter.Listener permit = limiter.acquire("").orElse(null);
+        if (permit == null) {
+            return CompletableFuture.failedFuture(new RejectedExecutionException());
+        }
+        return client.send().whenComplete((value, failure) -> {
+            if (failure == null) {
+                permit.onSuccess();
+            } else if (failure instanceof SocketTimeoutException) {
+                permit.onDropped();
+            } else {
+                permit.onIgnore();
+            }
+        });
+    }
+}
