@@ -9,8 +9,8 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 
 /**
  * Copies a method's {@code @SuppressFBWarnings} to its body. SpotBugs reports a suppression that matches nothing, so
- * only the families of bug patterns that concern statements are copied. Others, such as {@code EI_EXPOSE_REP}, depend on
- * the method's name or visibility, which the body does not share.
+ * only the families of bug patterns that concern statements are copied. Others, such as {@code EI_EXPOSE_REP}, depend
+ * on the method's name or visibility, which the body does not share.
  */
 final class Suppressions {
     private static final Pattern OF_STATEMENTS = Pattern.compile(

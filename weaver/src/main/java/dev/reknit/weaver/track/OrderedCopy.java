@@ -12,8 +12,8 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Writes the method that replaces {@code Set.copyOf} or {@code Map.copyOf} in the constructors of a record. Clients
- * without Reknit may use the record too. So the method looks the runtime up by name, once, and neither the module system
- * nor a tool such as {@code jdeps} sees a dependency:
+ * without Reknit may use the record too. So the method looks the runtime up by name, once, and neither the module
+ * system nor a tool such as {@code jdeps} sees a dependency:
  *
  * <pre>{@code
  * Object hook = reknit$copyOf$Set;
