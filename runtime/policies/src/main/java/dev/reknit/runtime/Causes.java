@@ -3,7 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.AllInstancesFailedException;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.OutcomeUnknownException;
-import dev.reknit.runtime.repeat.LateRejections;
+import dev.reknit.runtime.internal.LateRejections;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

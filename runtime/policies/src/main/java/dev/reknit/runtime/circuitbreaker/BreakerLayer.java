@@ -7,7 +7,7 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.circuitbreaker.NestedCounting.Ending;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
-import dev.reknit.runtime.repeat.LateRejections;
+import dev.reknit.runtime.internal.LateRejections;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 

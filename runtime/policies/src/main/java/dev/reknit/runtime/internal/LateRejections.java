@@ -1,4 +1,4 @@
-package dev.reknit.runtime.repeat;
+package dev.reknit.runtime.internal;
 
 import java.util.Collections;
 import java.util.Set;
