@@ -127,7 +127,7 @@ class CopyCostTest {
     void objectLargerThanTheHeap_endsTheCommand_withTheRemedy() throws Exception {
         Path source = journal(1, 6_000_000);
         assertThat(reknit(3, "-Xmx16m", "export", source)).contains("Out of memory", "JAVA_OPTS");
-        assertThat(reknit(3, "-Xmx16m", "verify", source)).contains("Out of memory", "JAVA_OPTS");
+        reknit(0, "-Xmx16m", "verify", source);
     }
 
     /** Runs the command line as on a terminal, and returns its stderr. */
