@@ -14,17 +14,28 @@ import dev.reknit.cli.repair.StoreRepair;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.SharedStore.Member;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.internal.JournalCopy;
+import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,17 +82,108 @@ public final class VerifyCommand implements Callable<Integer> {
             }
         }
         GoodCopies.refuseReplica(place.pathIfAny());
-        Collection<StorePlace> objects = place.objects().values();
-        int code = 0;
-        try (WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json || objects.isEmpty())) {
-            Runnable counted = progress.counting("verified", objects.size());
-            for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
-                progress.beforeOutput();
-                code = Math.max(code, verified(each));
-                counted.run();
+        Map<Identity, StorePlace> objects = place.objects();
+        return objects.isEmpty() ? report(place, confirmed(place), keysInUse(place)) : verifiedShared(place, objects);
+    }
+
+    /** Verifies the objects of a shared store. The text has one summary, and details only of objects with findings. */
+    private int verifiedShared(StorePlace place, Map<Identity, StorePlace> objects) throws IOException {
+        try (WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json)) {
+            SharedReport report = new SharedReport(progress, objects.size());
+            Map<Identity, StorePlace> remaining = new LinkedHashMap<>(objects);
+            try {
+                readInBatches(place, remaining, report);
+            } catch (StoreException | OutOfMemoryError incomplete) {
+                // An object exceeds the heap, or the connection was lost. Single objects are streamed, with retries.
+                for (Map.Entry<Identity, StorePlace> each : remaining.entrySet()) {
+                    report.add(each.getKey(), each.getValue(), confirmed(each.getValue()), keysInUse(each.getValue()));
+                }
             }
+            return report.finish();
         }
-        return code;
+    }
+
+    /** Verifies objects as of one moment, and removes each from {@code remaining} when it is reported. */
+    private void readInBatches(StorePlace place, Map<Identity, StorePlace> remaining, SharedReport report) {
+        KeyProvider keys = arguments.keys();
+        try (SharedStoreLocator.Transaction transaction = place.readShared()) {
+            Set<Member> present = new HashSet<>(transaction.objects());
+            List<Member> members = remaining.keySet().stream()
+                    .map(each -> new Member(each.name(), each.key()))
+                    .filter(present::contains)
+                    .toList();
+            transaction.read(members, (member, files) -> {
+                Identity object = new Identity(member.name(), member.key());
+                try {
+                    report.add(
+                            object,
+                            Objects.requireNonNull(remaining.get(object)),
+                            Findings.of(files, keys).withStates(files, keys),
+                            List.copyOf(NeededKeys.of(files)));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                remaining.remove(object);
+            });
+        }
+    }
+
+    /** Prints and counts the findings of a shared store's objects. */
+    private final class SharedReport {
+        private final PrintWriter out = spec.commandLine().getOut();
+        private final Set<String> keys = new TreeSet<>();
+        private final WorkProgress progress;
+        private final Runnable counted;
+        private int objects;
+        private int damaged;
+        private int incomplete;
+        private int code;
+
+        SharedReport(WorkProgress progress, int expected) {
+            this.progress = progress;
+            this.counted = progress.counting("verified", expected);
+        }
+
+        void add(Identity object, StorePlace place, Findings found, List<String> keysOfObject) throws IOException {
+            boolean isIncomplete = found.exitCode() == ExitCode.CANNOT;
+            if (json) {
+                report(place, found, keysOfObject);
+            } else if (found.isDamaged()
+                    || !found.verification().flaws().isEmpty()
+                    || !found.tooLarge().isEmpty()
+                    || (isIncomplete && incomplete == 0)) {
+                progress.beforeOutput();
+                out.print(Texts.object(object) + ": ");
+                report(place, found, List.of());
+            }
+            keys.addAll(keysOfObject);
+            objects++;
+            damaged += found.isDamaged() ? 1 : 0;
+            incomplete += isIncomplete ? 1 : 0;
+            code = Math.max(code, found.exitCode());
+            counted.run();
+        }
+
+        /** Prints the summary, and returns the exit code. */
+        int finish() {
+            progress.erase();
+            if (!json) {
+                printKeys(keys);
+                out.println((objects == 1 ? "1 object" : objects + " objects")
+                        + (damaged == 0 ? "" : "; " + damaged + " damaged")
+                        + (incomplete == 0 ? "" : "; " + incomplete + " not checked completely"));
+                if (code == 0) {
+                    out.println("Nothing is wrong.");
+                }
+            }
+            return code;
+        }
+    }
+
+    private void printKeys(Collection<String> keys) {
+        if (!keys.isEmpty()) {
+            spec.commandLine().getOut().println("Keys in use: " + Texts.plain(String.join(", ", keys)));
+        }
     }
 
     /** Verifies a backup repository by reading each piece of each backup. A repository has no log to verify. */
@@ -144,9 +246,7 @@ public final class VerifyCommand implements Callable<Integer> {
                     Map.of("backups", backups, "damaged", !damage.isEmpty(), "damage", damage, "keys", keys.ids())));
         } else {
             out.println(backups == 1 ? "1 backup" : backups + " backups");
-            if (!keys.ids().isEmpty()) {
-                out.println("Keys in use: " + Texts.plain(String.join(", ", keys.ids())));
-            }
+            printKeys(keys.ids());
             damage.forEach(each -> out.println("DAMAGED  " + Texts.plain(each)));
             List<String> former = keys.former(arguments.keys());
             out.println(
@@ -159,8 +259,8 @@ public final class VerifyCommand implements Callable<Integer> {
         return damage.isEmpty() ? 0 : ExitCode.FOUND;
     }
 
-    private int verified(StorePlace place) throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+    /** Checks a store, and repeats the check to distinguish damage from a write in progress. */
+    private Findings confirmed(StorePlace place) throws IOException {
         Findings found = found(place);
         arguments.warnOfCluster(place);
         for (int i = 1; i < StoreArguments.LOOKS && found.isDamaged(); i++) {
@@ -168,7 +268,11 @@ public final class VerifyCommand implements Callable<Integer> {
             i = again.damage().equals(found.damage()) ? StoreArguments.LOOKS : i;
             found = again;
         }
-        List<String> keys = keysInUse(place);
+        return found;
+    }
+
+    private int report(StorePlace place, Findings found, List<String> keys) throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
         RepairPlan plan =
                 from == null || !found.isDamaged() || !found.unreadable().isEmpty() ? null : plan(place);
         if (json) {
@@ -184,9 +288,7 @@ public final class VerifyCommand implements Callable<Integer> {
             }
             out.println(Json.of(map));
         } else {
-            if (!keys.isEmpty()) {
-                out.println("Keys in use: " + Texts.plain(String.join(", ", keys)));
-            }
+            printKeys(keys);
             FindingsReport.print(found, place, from != null, out);
             if (plan != null) {
                 plan.print(from, out);

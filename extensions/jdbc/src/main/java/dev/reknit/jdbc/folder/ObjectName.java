@@ -5,7 +5,11 @@ import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The name of an object of a shared store in the database, such as {@code default/com.acme.Cart/ann}. A slash in the
@@ -60,11 +64,24 @@ public record ObjectName(String store, Member object) {
      * not shared.
      */
     public static List<ObjectName> all(Database database, String store) throws IOException {
-        return database.execute((connection, again) -> Sql.list(
-                connection,
-                "select name from reknit_lease l where name like ? escape '!'"
-                        + " and exists (select 1 from reknit_file f where f.folder = l.id) order by name",
-                row -> parse(row.getString(1).substring(PREFIX.length())),
-                pattern(store)));
+        // A join would take quadratic time while the server's statistics are outdated, as after a copy.
+        return database.execute((connection, again) -> {
+            List<Map.Entry<Long, String>> leases = Sql.list(
+                    connection,
+                    "select id, name from reknit_lease where name like ? escape '!' order by name",
+                    row -> Map.entry(row.getLong(1), row.getString(2)),
+                    pattern(store));
+            LongSummaryStatistics ids = leases.stream().mapToLong(Map.Entry::getKey).summaryStatistics();
+            Set<Long> saved = new HashSet<>(Sql.list(
+                    connection,
+                    "select distinct folder from reknit_file where folder between ? and ?",
+                    row -> row.getLong(1),
+                    ids.getMin(),
+                    ids.getMax()));
+            return leases.stream()
+                    .filter(each -> saved.contains(each.getKey()))
+                    .map(each -> parse(each.getValue().substring(PREFIX.length())))
+                    .toList();
+        });
     }
 }
