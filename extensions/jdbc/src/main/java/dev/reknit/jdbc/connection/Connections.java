@@ -59,6 +59,7 @@ public final class Connections implements AutoCloseable {
     private final int maxIdle;
     private final boolean plain;
     private final Semaphore holders;
+    private final LockWaits lockWaits = new LockWaits();
 
     /** The lock that guards all fields below. It is fair, so that a busy journal cannot starve lease renewals. */
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -141,6 +142,10 @@ public final class Connections implements AutoCloseable {
      */
     Semaphore holders() {
         return holders;
+    }
+
+    LockWaits lockWaits() {
+        return lockWaits;
     }
 
     /**

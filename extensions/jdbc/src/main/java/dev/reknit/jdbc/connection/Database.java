@@ -212,7 +212,7 @@ public final class Database implements AutoCloseable {
 
     /**
      * Like {@link #transact}, but runs the statements in auto-commit mode, in which a paused process holds no row
-     * locks.
+     * locks. The work must not use JDBC batches.
      */
     public <T extends @Nullable Object> T execute(Work<T> work) throws IOException {
         return run(Mode.AUTO_COMMIT, work);
@@ -281,7 +281,8 @@ public final class Database implements AutoCloseable {
                     if (!SqlAdvice.isPassing(e) || attemptMillis == timeoutMillis || elapsed + pause / 2 >= timeout) {
                         throw failed(e);
                     }
-                    limit = e instanceof SQLTimeoutException ? Math.min(timeout, 2 * limit) : limit;
+                    boolean hasTimedOut = e instanceof SQLTimeoutException || SqlAdvice.isLockUnavailable(e);
+                    limit = hasTimedOut ? Math.min(timeout, 2 * limit) : limit;
                     if (!reported && elapsed >= REPORT_AFTER_NANOS && !SqlAdvice.isLostRace(e)) {
                         reported = true;
                         environment().publish(StoreCode.DATABASE_RETRYING.at(this, SqlAdvice.on(e), e));
@@ -327,13 +328,16 @@ public final class Database implements AutoCloseable {
                 server.place = Places.of(
                         Objects.requireNonNullElse(connection.getMetaData().getURL(), toString()));
             }
-            T result = mode == Mode.TRANSACTION ? inTransaction(connection, work, again) : work.run(connection, again);
+            T result = mode == Mode.TRANSACTION
+                    ? inTransaction(connection, work, again, deadline)
+                    : work.run(server.connections.lockWaits().limitStatements(connection, dialect(), deadline), again);
             healthy = true;
             return result;
         } catch (IOException ofTheWork) {
             healthy = true;
             throw ofTheWork;
         } catch (SQLException | RuntimeException e) {
+            server.connections.lockWaits().failed(e, deadline);
             if (deadline - System.nanoTime() <= 0) {
                 throw new SQLTimeoutException(
                         "no answer within " + left / 1_000_000 + " ms. Check the server and the network", e);
@@ -346,12 +350,13 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    private <T extends @Nullable Object> T inTransaction(Connection connection, Work<T> work, boolean again)
+    private <T extends @Nullable Object> T inTransaction(Connection connection, Work<T> work, boolean again, long deadline)
             throws SQLException, IOException {
         dialect().limitIdleTime(connection, true);
         connection.setAutoCommit(false);
         T result;
         try {
+            server.connections.lockWaits().limitTransaction(connection, dialect(), deadline);
             result = work.run(connection, again);
             connection.commit();
         } catch (SQLException | IOException e) {

@@ -111,6 +111,7 @@ public final class OpenTransaction implements AutoCloseable {
 
     private <T extends @Nullable Object> T attempt(Session used, boolean begins, long nanos, Database.Work<T> work)
             throws SQLException, IOException {
+        long deadline = System.nanoTime() + nanos;
         // The network timeout covers neither a blocked write nor the sum of several statements.
         AtomicBoolean over = new AtomicBoolean();
         Cancellable watchdog = SystemTime.INSTANCE.schedule(nanos, () -> {
@@ -119,8 +120,10 @@ public final class OpenTransaction implements AutoCloseable {
             }
         });
         try {
-            return work.run(begins ? begin(used, nanos) : used.within(nanos), false);
+            Connection connection = begins ? begin(used, nanos) : used.within(nanos);
+            return work.run(connections.lockWaits().limitStatements(connection, used.dialect(), deadline), false);
         } catch (SQLException | IOException | RuntimeException | Error failure) {
+            connections.lockWaits().failed(failure, deadline);
             end(failure instanceof SQLException sql
                     && (SqlAdvice.isLockTimeout(sql) || SqlAdvice.leavesConnectionUsable(sql)));
             throw failure;

@@ -94,6 +94,11 @@ public final class SqlAdvice {
                 || failure.getClass().getSimpleName().equals("MySQLTimeoutException");
     }
 
+    /** Returns whether PostgreSQL's {@code lock_timeout} has ended a statement. */
+    public static boolean isLockUnavailable(SQLException failure) {
+        return state(failure).equals("55P03");
+    }
+
     /** Returns whether the database has chosen this transaction as the victim of a deadlock. */
     public static boolean isDeadlock(SQLException failure, Dialect dialect) {
         return state(failure).equals(dialect == Dialect.POSTGRESQL ? "40P01" : "40001") && !isLockTimeout(failure);
@@ -102,6 +107,7 @@ public final class SqlAdvice {
     /** Returns whether only the statement failed, so that the connection and its server are still usable. */
     public static boolean leavesConnectionUsable(SQLException failure) {
         return isDuplicateKey(failure)
+                || isLockUnavailable(failure)
                 || state(failure).startsWith("40")
                 || (state(failure).startsWith("42") && !state(failure).equals("42P05"));
     }
@@ -150,6 +156,7 @@ public final class SqlAdvice {
         return switch (state) {
             case "42501", "90096" -> RIGHTS;
             case "53300" -> ". Close connections of others, or raise max_connections of the server";
+            case "55P03" -> ". Find the session that holds the lock in pg_locks";
             case "25006" -> ". Connect to the primary";
             case "26000", "42P05" -> ". Behind PgBouncer, add prepareThreshold=0 to the url";
             case "90067" -> UNREACHABLE;

@@ -1,0 +1,108 @@
+package dev.reknit.jdbc.connection;
+
+import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.sql.SqlAdvice;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has PostgreSQL end a wait for a lock shortly before the deadline of its attempt. A waiting session does not notice
+ * that its socket was closed, so each abandoned attempt would otherwise occupy a session until the lock is released.
+ *
+ * <p>The limit is {@code lock_timeout}, local to the transaction, as pools and PgBouncer require. A cancel request or a
+ * query timeout would be unsafe: it also ends a commit's wait for a synchronous standby, and the next attempt would
+ * acknowledge that unreplicated commit.
+ *
+ * <p>The limit costs a statement, so it applies only after an attempt has missed its deadline, until none has for an
+ * hour. The attempts that were already running, at most one for each connection, stay in the server. Thread-safe.
+ */
+final class LockWaits {
+    private static final long ACTIVE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /** The time for the server's answer. Limits are multiples of it, since the driver caches statements by text. */
+    private static final long MARGIN_MILLIS = 100;
+
+    private volatile long activeUntil = System.nanoTime();
+
+    /** Notes the failure of an attempt. Call it before the connection is replaced. */
+    void failed(Throwable failure, long deadline) {
+        long now = System.nanoTime();
+        if (deadline - now <= 0
+                || (activeUntil - now > 0 && failure instanceof SQLException sql && SqlAdvice.isLockUnavailable(sql))) {
+            activeUntil = now + ACTIVE_NANOS;
+        }
+    }
+
+    /** Limits all waits of the connection's transaction, by a statement of its own. */
+    void limitTransaction(Connection connection, Dialect dialect, long deadline) throws SQLException {
+        if (isActive(dialect)) {
+            Sql.execute(connection, setting(connection, deadline));
+        }
+    }
+
+    /**
+     * Returns a connection whose prepared statements send the limit in their own round trip. In auto-commit mode, both
+     * then share a transaction. These statements do not support JDBC batches.
+     */
+    Connection limitStatements(Connection connection, Dialect dialect, long deadline) {
+        if (!isActive(dialect)) {
+            return connection;
+        }
+        return proxy(Connection.class, (self, method, arguments) -> {
+            if (method.getName().equals("prepareStatement") && arguments.length == 1) {
+                return withoutFirstResult(connection.prepareStatement(setting(connection, deadline) + "; " + arguments[0]));
+            }
+            return invoke(connection, method, arguments);
+        });
+    }
+
+    private boolean isActive(Dialect dialect) {
+        return dialect == Dialect.POSTGRESQL && activeUntil - System.nanoTime() > 0;
+    }
+
+    /** {@code set local} logs a warning in auto-commit mode, and a query must not precede {@code set transaction}. */
+    private static String setting(Connection connection, long deadline) throws SQLException {
+        long left = Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
+        long millis = left < 2 * MARGIN_MILLIS ? Math.max(1, left / 2) : (left / MARGIN_MILLIS - 1) * MARGIN_MILLIS;
+        return connection.getAutoCommit()
+                ? "select set_config('lock_timeout', '" + millis + "', true)"
+                : "set local lock_timeout = " + millis;
+    }
+
+    private static PreparedStatement withoutFirstResult(PreparedStatement statement) {
+        return proxy(PreparedStatement.class, (self, method, arguments) -> {
+            if (!method.getName().startsWith("execute")) {
+                return invoke(statement, method, arguments);
+            }
+            statement.execute();
+            boolean hasRows = statement.getMoreResults();
+            return switch (method.getName()) {
+                case "execute" -> hasRows;
+                case "executeQuery" -> statement.getResultSet();
+                case "executeUpdate" -> statement.getUpdateCount();
+                default -> throw new UnsupportedOperationException(method.getName());
+            };
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(LockWaits.class.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static @Nullable Object invoke(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException wrapped) {
+            throw Objects.requireNonNull(wrapped.getCause());
+        }
+    }
+}
