@@ -20,7 +20,6 @@ import dev.reknit.runtime.durable.check.RecoveryCheck;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
-import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.runtime.time.SystemTime;
@@ -50,9 +49,6 @@ import picocli.CommandLine.Spec;
                     + " initial value. Changes nothing, and constructs no durable object; the store may be in use."
         })
 public final class CheckCommand implements Callable<Integer> {
-    /** The store is read for its end, for its checksums, for the index, and for the states. */
-    private static final int PASSES = 5;
-
     @Spec
     private CommandSpec spec;
 
@@ -162,7 +158,7 @@ public final class CheckCommand implements Callable<Integer> {
         }
         try (Folder folder = place.snapshot()) {
             arguments.warnOfCluster(place);
-            check.check(progress.of(folder, PASSES * StoreFiles.bytes(folder)), keys);
+            check.check(progress.of(folder), keys);
         }
     }
 

@@ -20,7 +20,6 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.internal.JournalCopy;
 import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.runtime.view.Json;
@@ -315,8 +314,7 @@ public final class VerifyCommand implements Callable<Integer> {
     private Findings found(StorePlace place) throws IOException {
         try (Folder folder = place.pin();
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
-            // The store is read for its bytes, for three indexes of its objects, and for their states.
-            Folder counted = progress.of(folder, 5 * StoreFiles.bytes(folder));
+            Folder counted = progress.of(folder);
             return Findings.of(counted, arguments.keys()).withStates(counted, arguments.keys());
         }
     }

@@ -18,7 +18,6 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import dev.reknit.runtime.store.internal.History;
@@ -45,9 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Copier(
         StorePlace source, StorePlace target, @Nullable KeyProvider keys, boolean isMove, WorkProgress progress) {
-    /** Copied files are written once, and read twice to verify their bytes and their objects. */
-    private static final int PASSES = 3;
-
     /**
      * A finished copy.
      *
@@ -101,7 +97,7 @@ public record Copier(
         List<Result> result = new ArrayList<>(1);
         Scratch.with(path -> {
             try (Folder files = DiskFolder.open(path)) {
-                StoreCopy.make(from, progress.of(files, StoreFiles.bytes(from)));
+                StoreCopy.make(from, progress.of(files));
                 setResumesRuns(files, resumesRuns(from));
                 Folder named = new ForwardingFolder(files) {
                     @Override
@@ -140,7 +136,7 @@ public record Copier(
             }
             Instant begun = Instant.ofEpochMilli(System.currentTimeMillis());
             Folder files = to.begin();
-            Folder counted = progress.of(files, PASSES * StoreFiles.bytes(from));
+            Folder counted = progress.of(files);
             StoreCopy.make(from, counted);
             Findings found = Findings.of(counted, keys);
             if (found.isDamaged()) {

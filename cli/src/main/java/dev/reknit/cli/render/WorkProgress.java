@@ -12,11 +12,11 @@ import java.util.function.LongSupplier;
 import picocli.CommandLine;
 
 /**
- * Displays the progress of long work. On a terminal it is a bar with the remaining time, such as {@code [####    ] 512
- * MiB of 1024 MiB, 12 s left}; elsewhere, one line every ten seconds. Thread-safe.
+ * Displays the progress of long work. On a terminal it is one line, which has a bar if the total is known, such as
+ * {@code [#####     ] 512 MiB of 1024 MiB, 12 s left}; elsewhere, one line every ten seconds. Thread-safe.
  */
 public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseable {
-    private static final int WIDTH = 30;
+    private static final int WIDTH = 10;
     private static final long BAR_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -65,6 +65,13 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         }
     }
 
+    /** Names a step whose work is not counted. A terminal shows it until the next progress. */
+    public synchronized void announce(String step) {
+        if (isTerminal) {
+            show(0, 0, step);
+        }
+    }
+
     private boolean isDue() {
         long now = nanos.getAsLong();
         boolean is = now - lastReported >= (isTerminal ? BAR_NANOS : LINE_NANOS);
@@ -76,10 +83,13 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
         if (!isTerminal) {
             out.println(text);
         } else {
-            int filled = expected == 0 ? 0 : (int) Math.min(WIDTH, done * WIDTH / expected);
-            String bar = "[" + "#".repeat(filled) + " ".repeat(WIDTH - filled) + "]  " + text;
-            out.print("\r" + bar + " ".repeat(Math.max(0, shown - bar.length())));
-            shown = bar.length();
+            String line = text;
+            if (expected > 0 && done <= expected) {
+                int filled = (int) (done * WIDTH / expected);
+                line = "[" + "#".repeat(filled) + " ".repeat(WIDTH - filled) + "]  " + text;
+            }
+            out.print("\r" + line + " ".repeat(Math.max(0, shown - line.length())));
+            shown = line.length();
         }
         out.flush();
     }
@@ -142,14 +152,17 @@ public final class WorkProgress implements Consumer<BackupProgress>, AutoCloseab
     }
 
     /**
-     * Wraps a folder so that its transferred bytes count as progress towards an estimated total. Other threads may read
-     * ahead in it.
+     * Wraps a folder so that its transferred bytes count as progress. There is no total, because a command may read a
+     * file several times. Other threads may read ahead in the folder.
      */
-    public Folder of(Folder folder, long expected) {
+    public Folder of(Folder folder) {
         AtomicLong done = new AtomicLong();
-        return new CountingFolder(
-                folder,
-                bytes -> accept(
-                        new BackupProgress(0, Math.min(done.addAndGet(bytes), Math.max(0, expected - 1)), expected)));
+        return new CountingFolder(folder, bytes -> transferred(done.addAndGet(bytes)));
+    }
+
+    private synchronized void transferred(long bytes) {
+        if (isDue()) {
+            show(bytes, 0, Texts.size(bytes) + " processed");
+        }
     }
 }

@@ -234,14 +234,18 @@ public final class ReplacedStores {
         JournalCopy own = new SourceCopies(backups, source).inFolder(target);
         CopyInfo info = own != null && own.asOf().equals(Instant.MAX) ? own.info() : null;
         boolean continues = info != null && !SourceCopies.isBehind(info, Archive.detailsOf(backups, source), atSite);
+        // A copy is kept too, because one that was restored without --continue may be in production by now.
+        boolean isCopy = !StoreLayout.copyId(target).isEmpty() && !new SourceCopies(backups, source).isOriginalIn(target);
+        String advice = isCopy ? "If it is only a test copy, add --discard, which writes nothing to the repository. " : "";
         try {
             keep(
                     target,
                     "The replaced store of " + Texts.plain("" + target),
+                    advice,
                     writer -> writer.backUpReplaced(target, continues ? source : null, null));
         } catch (CannotException | StoreException | UncheckedIOException e) {
             throw new CannotException("Nothing was restored, because the store in " + target
-                    + " cannot be backed up first. " + e.getMessage() + " To replace it for good, add --discard.");
+                    + " cannot be backed up first. " + advice + e.getMessage() + (isCopy ? "" : " To replace it for good, add --discard."));
         }
         return info;
     }
@@ -298,14 +302,14 @@ public final class ReplacedStores {
                 .noneMatch(
                         each -> each.backup().isOfReplacedStore() && each.info().equals(info))) {
             try {
-                keep(target, copy, backup);
+                keep(target, copy, "", backup);
             } catch (CannotException | StoreException | UncheckedIOException e) {
                 report.accept(limit + " " + Texts.plain("" + e.getMessage()));
             }
         }
     }
 
-    private void keep(Folder target, String subject, Function<BackupRepository, Backup> backup) throws IOException {
+    private void keep(Folder target, String subject, String advice, Function<BackupRepository, Backup> backup) throws IOException {
         if (!keeps) {
             return;
         }
@@ -313,7 +317,7 @@ public final class ReplacedStores {
         try (BackupRepository writer = arguments.extend(place)) {
             long number = backup.apply(writer).number();
             kept.add(number);
-            report.accept(subject + " is kept as backup " + number + " in " + place + ". Restore it with --backup "
+            report.accept(subject + " is kept as backup " + number + " in " + place + ". " + advice + "Restore it with --backup "
                     + number + ", or delete it with reknit forget.");
         }
     }

@@ -48,12 +48,6 @@ public record StoreRestoration(
         @Nullable KeyProvider keys) {
 
     /**
-     * The multiple of the backup's size that the progress display expects to be transferred. Each byte is written,
-     * verified, and read again to check the objects.
-     */
-    private static final int PASSES = 4;
-
-    /**
      * The result of a restore.
      *
      * @param objects the restored objects; empty if the whole store was restored
@@ -103,7 +97,8 @@ public record StoreRestoration(
 
     public Done run(StorePlace place, WorkProgress progress) throws IOException {
         List<String> warnings = new ArrayList<>();
-        try (Folder folder = progress.of(place.create(), PASSES * backup.bytes())) {
+        try (Folder folder = progress.of(place.create())) {
+            progress.announce("Checking the backup");
             List<Identity> objects = put(folder);
             Findings found = Findings.of(folder, keys);
             if (found.isDamaged()) {

@@ -328,7 +328,7 @@ class BackupTest {
             }
         }
         assertThat(terminal.toString())
-                .contains("\r[" + "#".repeat(15) + " ".repeat(15) + "]  30 MiB of 60 MiB, 30 s left");
+                .contains("\r[" + "#".repeat(5) + " ".repeat(5) + "]  30 MiB of 60 MiB, 30 s left");
         assertThat(log.toString().lines())
                 .containsExactly(
                         "10 MiB of 60 MiB, 50 s left", "20 MiB of 60 MiB, 40 s left", "30 MiB of 60 MiB, 30 s left");
