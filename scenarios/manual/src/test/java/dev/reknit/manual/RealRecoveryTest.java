@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -185,6 +186,41 @@ class RealRecoveryTest {
             assertThat(RunningBuild.failures(
                             RunningBuild.report(() -> SavedStore.in(store).assertRecovers(classes))))
                     .containsExactly("unread:Books.orders", "unset:Price.currency");
+        }
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void factoryThatServesWorkflows_findsNoStoredRun() throws Exception {
+        Build build = Build.of(folder, """
+                @Checkpointed class Till { int n; @Journaled void add() { n++; } }
+                class Orders {
+                    static int steps;
+                    @Workflow int place(@Key String id) { return step(); }
+                    @Step int step() { return ++steps; }
+                    static Object start() {
+                        Orders orders = new Orders();
+                        try (var serving = dev.reknit.workflow.Workflows.serve(orders)) { orders.place("a"); }
+                        Till till = new Till();
+                        till.add();
+                        return till;
+                    }
+                    static java.util.function.Supplier<Object> factory() { return Orders::start; }
+                    static int steps() { return steps; }
+                }
+                """);
+        try (RunningBuild live = new RunningBuild(build, folder.resolve("store"))) {
+            live.call("Orders", "start");
+
+            String report = SavedStore.in(folder.resolve("store"))
+                    .constructing(
+                            (Class<Object>) live.classes("Till")[0], (Supplier<Object>) live.call("Orders", "factory"))
+                    .assertRecovers();
+
+            assertThat(report).contains("unchecked:reknit.runs");
+            assertThat(live.call("Orders", "steps"))
+                    .as("the key has started a new run")
+                    .isEqualTo(2);
         }
     }
 
