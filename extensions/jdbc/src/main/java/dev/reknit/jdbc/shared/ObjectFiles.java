@@ -195,11 +195,7 @@ final class ObjectFiles {
             if (now == null || !now.row.equals(before.row)) {
                 return false;
             }
-            Chunk common = now.newest;
-            while (file == segment && common != null && common.position >= earlier.end(file)) {
-                common = common.previous;
-            }
-            if ((common == null ? 0 : common.sum) != before.sum()) {
+            if ((file == segment ? sumBefore(now, earlier.end(file)) : now.sum()) != before.sum()) {
                 return false;
             }
         }
@@ -209,5 +205,21 @@ final class ObjectFiles {
         List<FileRow> added = rowsFrom(earlier.lastFile() + 1);
         return files.size() == earlier.files.size() + added.size()
                 && added.stream().allMatch(each -> each.name().endsWith(SEGMENT));
+    }
+
+    /** Returns whether the last segment of earlier files is still there, but begins with other commits. */
+    boolean contradicts(ObjectFiles earlier) {
+        long segment = earlier.lastSegment();
+        StoredFile before = earlier.files.get(segment);
+        StoredFile now = files.get(segment);
+        return before != null && now != null && sumBefore(now, earlier.end(segment)) != before.sum();
+    }
+
+    private static long sumBefore(StoredFile file, long position) {
+        Chunk common = file.newest;
+        while (common != null && common.position >= position) {
+            common = common.previous;
+        }
+        return common == null ? 0 : common.sum;
     }
 }

@@ -231,6 +231,16 @@ final class ObjectImage implements VersionedStore.Image, FolderRows {
         return discarded;
     }
 
+    @Override
+    public boolean follows(VersionedStore.Image earlier) {
+        Committed before = ((ObjectImage) earlier).committed;
+        ObjectFiles then = before.files();
+        ObjectFiles now = committed.files();
+        return before.version.id() == version().id()
+                && before.version.number() <= version().number()
+                && (then == null || now == null || !now.contradicts(then));
+    }
+
     // ---- the folder's view
 
     @Override

@@ -13,6 +13,7 @@ import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.jdbc.woven.Depot;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +65,13 @@ public class CatchUpTest {
         assertThat(other.warnings()).isEmpty();
     }
 
+    /** Brings a process up to date, and returns an object that each reload replaces. */
+    private static Object marker(SharedNode node) {
+        Warehouse warehouse = node.warehouse("north");
+        assertThat(warehouse.marker()).isNotNull();
+        return DurableObject.of(warehouse);
+    }
+
     /** A reload would also give the right contents, but would replace the marker. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "KEYED_BY_OBJECT")
@@ -73,8 +81,8 @@ public class CatchUpTest {
                 change(one, part == Part.LIST_ELEMENT ? Part.LIST : part, seed);
             }
         });
-        Object here = one.warehouse("north").marker();
-        Object there = other.warehouse("north").marker();
+        Object here = marker(one);
+        Object there = marker(other);
 
         for (int seed = 0; seed < 12; seed++) {
             change(seed % 3 == 0 ? one : other, part, seed);
@@ -82,8 +90,8 @@ public class CatchUpTest {
                     .isEqualTo(model.contents());
         }
 
-        assertThat(one.warehouse("north").marker()).isSameAs(here);
-        assertThat(other.warehouse("north").marker()).isSameAs(there);
+        assertThat(marker(one)).isSameAs(here);
+        assertThat(marker(other)).isSameAs(there);
         assertStoredStateIsTheModel();
     }
 
@@ -111,13 +119,13 @@ public class CatchUpTest {
         Stream.of(one, other)
                 .forEach(each -> each.set("encryption", "file:" + keys).set("compression", "on"));
         change(one, Part.FIELD, 0);
-        Object marker = other.warehouse("north").marker();
+        Object marker = marker(other);
         for (int seed = 0; seed < 20; seed++) {
             change(seed % 2 == 0 ? one : other, Part.MAP, seed);
         }
 
         assertThat(one.warehouse("north").contents()).isEqualTo(model.contents());
-        assertThat(other.warehouse("north").marker()).isSameAs(marker);
+        assertThat(marker(other)).isSameAs(marker);
     }
 
     @Test
@@ -126,11 +134,11 @@ public class CatchUpTest {
             change(one, Part.NESTED_LIST, -seed * 1_000L);
         }
         Checkpoints.checkpoint(one.warehouse("north"));
-        Object marker = other.warehouse("north").marker();
+        Object marker = marker(other);
 
         for (int seed = 0; seed < 70; seed++) {
             change(one, Part.NESTED_LIST, seed);
-            assertThat(other.warehouse("north").marker()).isSameAs(marker);
+            assertThat(marker(other)).isSameAs(marker);
         }
         assertThat(other.warehouse("north").contents()).isEqualTo(model.contents());
     }
@@ -140,28 +148,28 @@ public class CatchUpTest {
     void busyObject_postponesItsCheckpoint_soThatOthersNeedNotReload() {
         change(one, Part.FIELD, 0);
         Checkpoints.checkpoint(one.warehouse("north"));
-        Object marker = other.warehouse("north").marker();
+        Object marker = marker(other);
         for (int seed = 0; seed < 200; seed++) {
             change(one, Part.FIELD, seed);
         }
-        assertThat(other.warehouse("north").marker()).isSameAs(marker);
+        assertThat(marker(other)).isSameAs(marker);
 
         one.skip(Duration.ofSeconds(1));
         change(one, Part.FIELD, 0);
-        Instance.await(() -> other.warehouse("north").marker() != marker);
+        Instance.await(() -> marker(other) != marker);
         assertStoredStateIsTheModel();
     }
 
     @Test
     void queryThatIsNotDeclaredReadOnly_doesNotCauseAReload() {
         Stream.of(Part.RECORDS, Part.MAP, Part.BYTES).forEach(each -> change(one, each, 1));
-        Object marker = other.warehouse("north").marker();
+        Object marker = marker(other);
         for (int seed = 0; seed < 4; seed++) {
             change(one, Part.RECORDS, seed);
             assertThat(one.warehouse("north").contentsWithLock()).isEqualTo(model.contents());
             assertThat(other.warehouse("north").contentsWithLock()).isEqualTo(model.contents());
         }
-        assertThat(other.warehouse("north").marker()).isSameAs(marker);
+        assertThat(marker(other)).isSameAs(marker);
     }
 
     @Test
@@ -225,11 +233,11 @@ public class CatchUpTest {
     @Test
     void commitOfClassesWithOtherDeclarations_causesAReload() {
         change(one, Part.FIELD, 0);
-        Object marker = other.warehouse("north").marker();
+        Object marker = marker(other);
         change(one, Part.FIELD, 1);
         new JdbcTemplate(database).update("update reknit_object set since = since + 1 - 2 * abs(mod(since, 2))");
 
-        assertThat(other.warehouse("north").marker()).isNotSameAs(marker);
+        assertThat(marker(other)).isNotSameAs(marker);
         assertStoredStateIsTheModel();
     }
 

@@ -1,9 +1,7 @@
 package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.Customer;
 import dev.reknit.jdbc.Customer.Address;
 import dev.reknit.jdbc.TestDatabase;
@@ -117,20 +115,16 @@ class ReturnedPartsTest {
     }
 
     @Test
-    void changeOfAPartThatAReloadHasReplaced_isRejected() {
+    void changeOfAPartThatWasHeldDuringAForeignChange_isSaved() {
         here.open("Bath");
-        Address replaced = here.branches().get(0);
-        Address kept = here.home();
+        Address branch = here.branches().get(0);
+        Address home = here.home();
         there.open("Ely");
 
-        assertThatThrownBy(() -> here.move(replaced, "Wells"))
-                .isInstanceOf(RefusedCallException.class)
-                .hasMessageContaining("PlainCustomer$Place");
-        assertThatThrownBy(() -> here.atomically(() -> here.move(replaced, "Wells")))
-                .isInstanceOf(RefusedCallException.class);
-        here.move(kept, "Hull");
+        here.move(branch, "Wells");
+        here.move(home, "Hull");
 
-        assertThat(there.visited()).containsExactly("Hull");
+        assertThat(there.branches()).map(Address::city).containsExactly("Wells", "Ely");
         assertThat(there.home().city()).isEqualTo("Hull");
     }
 }

@@ -1,11 +1,13 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.read.LiveParts;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.internal.Internal;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -24,6 +26,8 @@ public final class GraphDecoding {
     private final ObjectLoader loader;
     private final StoredGraph stored;
     private final Slots slots;
+    private boolean keepsNumbers;
+    private @Nullable Object filled;
 
     /** Creates a decoding that may instantiate the given types. */
     public GraphDecoding(StateTypes types) {
@@ -57,7 +61,22 @@ public final class GraphDecoding {
      * @throws StateReadException if the state cannot be restored; the object may then be partly filled
      */
     public void fill(Object root, long number) {
+        filled = root;
         loader.fill(root, number);
+    }
+
+    /**
+     * Prepares to {@link #fill} an object that other processes have too. Its parts keep their numbers even if their
+     * classes have changed.
+     *
+     * @param live the objects to use instead of new ones; null for none
+     */
+    @Internal
+    public void share(@Nullable LiveParts live) {
+        keepsNumbers = true;
+        if (live != null) {
+            loader.reuse(live);
+        }
     }
 
     /**
@@ -122,7 +141,7 @@ public final class GraphDecoding {
         }
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
-            if (made != null && current) {
+            if (made != null && (current || (keepsNumbers && (made == filled || !SaveableSerializer.isOwner(made))))) {
                 table.put(made, slots.number(i));
             } else {
                 table.numberBehind(slots.number(i));
@@ -175,7 +194,8 @@ public final class GraphDecoding {
         return loader;
     }
 
-    StoredGraph stored() {
+    @Internal
+    public StoredGraph stored() {
         return stored;
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.RecordOutput;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.types.ObjectQueue;
@@ -10,6 +11,7 @@ import dev.reknit.runtime.encoding.types.ReferencePath;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.write.EditWriter;
 import dev.reknit.runtime.encoding.write.WrittenKeys;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -233,6 +235,19 @@ public final class GraphEncoding {
         written.write(to, table.trial());
         output.end();
         return true;
+    }
+
+    /** Writes a {@link Numbering}, after all objects. */
+    @Internal
+    public void reserveNumbers(long uniqueSince) {
+        table.numberBehind(table.last() + 1);
+        new Numbering(table.last(), uniqueSince).write(output);
+    }
+
+    /** Passes the maps and sets whose changes were written by key to an action, before they are verified. */
+    @Internal
+    public void forEachKeyed(Consumer<Object> action) {
+        keys.forEach(each -> action.accept(each.collection()));
     }
 
     /** Flushes the last records to the sink. */

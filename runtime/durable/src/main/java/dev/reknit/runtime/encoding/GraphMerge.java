@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.KeyFold;
+import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.RecordOutput;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
@@ -138,6 +139,10 @@ public final class GraphMerge {
             if (revision != null && !stored.hasChangesByKey(slot)) {
                 EditEntries.writeRevision(stored.slots().number(slot), revision, output);
             }
+        }
+        Numbering numbering = withRevisions ? Numbering.of(stored) : null;
+        if (numbering != null && numbering.number() == stored.slots().highestNumber()) {
+            numbering.write(output);
         }
         output.flush();
     }

@@ -2,13 +2,18 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.GraphPatch;
+import dev.reknit.runtime.encoding.read.LiveParts;
+import dev.reknit.runtime.encoding.read.ReturnedCollections;
+import dev.reknit.runtime.encoding.stored.Numbering;
+import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.journal.CommitRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +26,19 @@ public final class ForeignChanges {
     private final PendingVerifications verifications;
     private final GraphPatch patch;
     private @Nullable Thread applying;
+
+    private @Nullable Consumer<Object> observer;
+
+    /** As {@link Numbering#uniqueSince}. */
+    private long uniqueSince;
+
+    /** The highest number of a part in any record or file, including those that may never be committed. */
+    private long highestWritten;
+
+    /** The highest number and the position of the last state that is known to be committed. */
+    private long highestCommitted;
+
+    private long committedPosition;
 
     ForeignChanges(UnsavedState state, PendingVerifications verifications, Set<Class<?>> independent) {
         ObjectContext object = state.object();
@@ -62,28 +80,70 @@ public final class ForeignChanges {
     /**
      * Applies the object's section of the record at a position.
      *
-     * @param mayChange tests whether an existing part may be changed in place
+     * @param returned the collections that are copied instead of changed; {@link #finish} must follow
      * @throws StateReadException if it cannot be applied in place; the object must then be recovered
      */
-    public void apply(long position, CommitRecord.Section section, Predicate<Object> mayChange) {
+    public void apply(long position, CommitRecord.Section section, ReturnedCollections returned) {
         if (!section.isInline()
                 || section.base() == 0
                 || section.base() > pending.baseline().position()) {
             throw new StateReadException("The record at position " + position + " does not build on the live state");
         }
+        untracked(() -> patch.apply(section.root(), section::forEach, returned, part -> {
+            written(part);
+            state.watchList().changedByCall(part);
+        }));
+        pending.forgetLoggedParts();
+        pending.markFileStale();
+        pending.baseline().logged(position);
+        state.volume().add(1, section.data().remaining());
+    }
+
+    /** Completes the state after the last record has been applied. */
+    public void finish(ReturnedCollections returned) {
+        untracked(() -> patch.finish(returned));
+        committed();
+    }
+
+    private void untracked(Runnable change) {
         applying = Thread.currentThread();
         try {
             boolean unused = state.watchList().suspend(() -> {
-                patch.apply(section.root(), section::forEach, mayChange, state.watchList()::changedByCall);
+                change.run();
                 return true;
             });
         } finally {
             applying = null;
         }
-        pending.forgetLoggedParts();
-        pending.markFileStale();
-        pending.baseline().logged(position);
-        state.volume().add(1, section.data().remaining());
+    }
+
+    /**
+     * Continues the numbering of the state that is being recovered.
+     *
+     * @param base the position of its newest checkpoint file or whole record
+     */
+    public void recovering(StoredGraph stored, long base, long position) {
+        Numbering numbering = Numbering.of(stored);
+        uniqueSince = numbering == null ? base : Math.min(base, numbering.uniqueSince());
+        highestWritten = stored.slots().highestNumber();
+        highestCommitted = highestWritten;
+        committedPosition = position;
+    }
+
+    /** Notes that the database has all records and files that were written so far. */
+    public void committed() {
+        highestCommitted = highestWritten;
+        committedPosition = Math.max(committedPosition, state.object().log().last());
+    }
+
+    /** Returns whether the committed numbers of an earlier state of the same journal mean the same parts here. */
+    public boolean continuesNumbersOf(ForeignChanges earlier) {
+        return uniqueSince <= earlier.committedPosition;
+    }
+
+    /** Returns the parts that other processes know by the same numbers. No record may be applied afterwards. */
+    public LiveParts takeParts(Set<Object> constructed, ReturnedCollections returned) {
+        return new LiveParts(state.table(), patch.takeObjects(highestCommitted), constructed, returned::replaced);
     }
 
     /** As {@link GraphPatch#declarations}. */
@@ -96,20 +156,49 @@ public final class ForeignChanges {
         return patch.classes();
     }
 
+    /** Has an observer receive the parts of each later record, until a file or the whole state is written. */
+    public void observe(Consumer<Object> parts) {
+        observer = parts;
+    }
+
+    public @Nullable Consumer<Object> observer() {
+        return observer;
+    }
+
     /** Called by any thread. */
     boolean isAppliedByThisThread() {
         return applying == Thread.currentThread();
     }
 
-    void appended(EncodedCheckpoint record) {
-        if (record.base() == 0) {
-            patch.forgetObjects();
-        } else {
-            patch.written(record.encoding().written());
+    /** Ends a file or a whole record, from which the removed parts may be missing. */
+    void reserveNumbers(GraphEncoding encoding) {
+        encoding.reserveNumbers(uniqueSince);
+    }
+
+    private void written(Object part) {
+        highestWritten = Math.max(highestWritten, state.table().number(part));
+        if (observer != null) {
+            observer.accept(part);
         }
     }
 
-    void fileBegun() {
+    void appended(EncodedCheckpoint record) {
+        record.encoding().written().forEach(this::written);
+        if (record.base() == 0) {
+            forgetParts();
+        } else {
+            patch.written(record.encoding());
+        }
+    }
+
+    void fileEncoded(GraphEncoding encoding) {
+        encoding.written().forEach(this::written);
+        reserveNumbers(encoding);
+    }
+
+    /** Releases the parts that may have left the state. */
+    void forgetParts() {
+        observer = null;
         patch.forgetObjects();
     }
 }

@@ -371,6 +371,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
                 boolean keepsOrder = binding.mode().replaysCalls();
                 pending.underWay().writeTo(encoding, keepsOrder);
                 pending.changed().writeTo(encoding, keepsOrder);
+            } else if (foreign != null && !baseline().isConstructed()) {
+                foreign.reserveNumbers(encoding);
             }
             encoding.finish();
             return record.finished(root, whole ? 0 : baseline().position());
@@ -545,7 +547,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         table.forgetReferred();
         volume.reset();
         if (foreign != null) {
-            foreign.fileBegun();
+            foreign.forgetParts();
         }
         return taken;
     }
@@ -565,6 +567,9 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         long root = encoding.root(self);
         if (changes != null) {
             changes.writeTo(encoding, true);
+        }
+        if (foreign != null) {
+            foreign.fileEncoded(encoding);
         }
         encoding.finish();
         file.finished(root, base);

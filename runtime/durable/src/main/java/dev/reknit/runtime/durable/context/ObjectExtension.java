@@ -11,6 +11,13 @@ public interface ObjectExtension {
     default void decoded(GraphDecoding state) {}
 
     /**
+     * Called before the object is filled with the state at a position of the journal.
+     *
+     * @param base the position of the newest checkpoint file or whole record that the state builds on
+     */
+    default void recovering(GraphDecoding state, long base, long position) {}
+
+    /**
      * Called when the object has been recovered, and accepts calls. The caller holds its lock.
      *
      * @param foundAny whether the store had a state of the object

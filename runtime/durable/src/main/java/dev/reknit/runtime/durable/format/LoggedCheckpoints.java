@@ -145,6 +145,11 @@ public final class LoggedCheckpoints implements RecordReader {
         return wholeBytes;
     }
 
+    /** Returns the position of the last whole state among the records; 0 if there was none. */
+    public long wholePosition() {
+        return wholeAt;
+    }
+
     public long position() {
         return position;
     }

@@ -215,6 +215,10 @@ public final class Recovery implements ReplayListener {
         }
         LoggedCheckpoints newer = readLog(source, base);
         if (base.hasState() || newer.isAny()) {
+            long newestBase = Math.max(base.position(), newer.wholePosition());
+            for (ObjectExtension each : object.extensions()) {
+                each.recovering(Objects.requireNonNull(decoding), newestBase, newer.position());
+            }
             fill(newer, base.file(), base.root(), base.hash());
         }
         return base.file();

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.shared;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.Settling;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -155,39 +157,41 @@ final class ConstructedState {
     }
 
     /**
-     * Resets the immutable values in the parts that calls do not capture, because there may be any number of them. Other
-     * objects may be listeners or owners, and stay. Searches the state only if a part may have a cache.
+     * Resets the caches of the parts that calls do not capture, because there may be any number of them.
      *
-     * @param saved the classes of the saved state
      * @param notReset receives the names of the fields that may be stale
      */
-    void resetAfterRollback(List<Class<?>> saved, Consumer<String> notReset) {
-        boolean isInParts = saved.stream()
+    void resetAfterRollback(UnsavedState state, Consumer<String> notReset) {
+        List<Class<?>> saved = state.foreign(UnsavedFields.INDEPENDENT).classes();
+        Predicate<Object> isPart = state.table()::isKnown;
+        Set<Field> stale = new LinkedHashSet<>();
+        Consumer<Field> toStale = stale::add;
+        UnsavedFields.of(self.getClass()).reportMutable(self, isPart, toStale);
+        if (saved.stream()
                 .anyMatch(
-                        each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache());
-        if (!isInParts && !UnsavedFields.of(self.getClass()).mayHaveCache()) {
-            return;
-        }
-        boolean isRebuilt = isRebuilt(self.getClass()) || saved.stream().anyMatch(ConstructedState::isRebuilt);
-        Set<Object> restored = Collections.newSetFromMap(new IdentityHashMap<>());
-        captured.forEach(each -> restored.add(each.holder));
-        Set<Object> parts = isInParts ? allParts(self) : keptParts();
-        for (Object each : parts) {
-            UnsavedFields fields = UnsavedFields.of(each.getClass());
-            if (fields.mayHaveCache() && each != self && !restored.contains(each)) {
-                if (isRebuilt) {
-                    fields.reportAll(notReset); // Only a recovery would set them again.
-                } else {
-                    reset(each, field -> UnsavedFields.mayBeCache(field) && holdsValue(field, each));
+                        each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache())) {
+            boolean isRebuilt = isRebuilt(self.getClass()) || saved.stream().anyMatch(ConstructedState::isRebuilt);
+            Set<Object> restored = Collections.newSetFromMap(new IdentityHashMap<>());
+            captured.forEach(each -> restored.add(each.holder));
+            CachingParts.of(state, self).forEach(part -> {
+                UnsavedFields fields = UnsavedFields.of(part.getClass());
+                if (isRebuilt && !restored.contains(part)) {
+                    fields.reportAll(toStale); // Only a recovery would set them again.
+                } else if (!restored.contains(part) && fields.canResetAll(part, types)) {
+                    resetValues(part, fields);
                 }
-            }
-            fields.reportMutable(each, parts, notReset);
+                fields.reportMutable(part, isPart, toStale);
+            });
         }
+        stale.forEach(each -> notReset.accept(UnsavedFields.name(each)));
     }
 
-    private static boolean holdsValue(Field field, Object part) {
-        Object value = Instances.get(field, part);
-        return value != null && !InstanceLock.isDurable(value) && ResultKinds.isValue(value, part);
+    private synchronized void resetValues(Object part, UnsavedFields fields) {
+        if (slots.containsKey(part)) {
+            reset(part, field -> UnsavedFields.mayBeCache(field) && UnsavedFields.holdsValue(field, part));
+        } else {
+            fields.resetValues(part, types);
+        }
     }
 
     /** Names the fields of a new object and its parts that keep a mutable object. */
@@ -201,7 +205,7 @@ final class ConstructedState {
         for (Object each : parts) {
             UnsavedFields fields = UnsavedFields.of(each.getClass());
             if (fields.mayHaveCache() && !isRebuilt(each.getClass())) {
-                fields.reportMutable(each, parts, to);
+                fields.reportMutable(each, parts::contains, field -> to.accept(UnsavedFields.name(field)));
             }
         }
     }

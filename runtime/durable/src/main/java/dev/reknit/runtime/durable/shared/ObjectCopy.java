@@ -6,6 +6,7 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.ClosedParts;
+import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
@@ -16,9 +17,12 @@ import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateImage;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.read.LiveParts;
+import dev.reknit.runtime.encoding.read.ReturnedCollections;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
@@ -33,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The in-memory state of a {@link SharedObject}, and the image that it was recovered from. The copy <i>catches up</i>
  * by applying the redo records of other processes. If that is not possible it is <i>reloaded</i>, which keeps the Java
- * object, and recovers it under a new {@link DurableObject}.
+ * object and its {@link LiveParts}, and recovers them under a new {@link DurableObject}.
  *
  * <p>{@code Checkpoints.get} returns a cached object without querying the database, so a reload may find that the
  * object was removed. If the object has been requested since it was last seen in the database, it then starts again
@@ -56,7 +60,9 @@ final class ObjectCopy {
     private final AtomicLong changes = new AtomicLong();
     private final AtomicLong updates = new AtomicLong();
 
-    /** Whether a caller may be iterating over a collection of the state. */
+    private final ReturnedCollections returned;
+
+    /** Whether a method has returned a collection of the state since the last update. */
     private volatile boolean hasExposedCollection;
 
     /** The last result of the running call that has a collection which its commit may add to the state. */
@@ -65,7 +71,10 @@ final class ObjectCopy {
     /** Whether the running call has rolled back changes, which a cache may still reflect. */
     private boolean hasRolledBack;
 
-    private boolean wasReloaded;
+    /** The state that the running reload replaces; null if its parts cannot be kept. */
+    private @Nullable Former reloaded;
+
+    private record Former(ForeignChanges numbering, LiveParts parts) {}
 
     private volatile DurableObject durable;
     private volatile Image image;
@@ -95,6 +104,7 @@ final class ObjectCopy {
         this.self = Objects.requireNonNull(durable.object());
         this.extension = extension;
         this.constructed = new ConstructedState(durable, self);
+        this.returned = new ReturnedCollections(constructed::keptParts);
         this.durable = durable;
         this.image = image;
         this.wasSaved = isSaved(durable);
@@ -144,6 +154,10 @@ final class ObjectCopy {
         }
         updates.incrementAndGet();
         beginChanges();
+        if (hasExposedCollection) {
+            hasExposedCollection = false;
+            returned.upTo(durable.unsaved().table().last());
+        }
         try (Environment.Binding here = home.environment().bind()) {
             UndoLog.apart(() -> {
                 readsWholeJournal = !catchUp(version);
@@ -164,7 +178,7 @@ final class ObjectCopy {
         if (image.isDiscarded()
                 || !durable.context().isReady()
                 || durable.log().last() == 0
-                || !durable.unsaved().foreign(INDEPENDENT).canApply()) {
+                || !foreign().canApply()) {
             return false;
         }
         boolean isIntact = false;
@@ -178,6 +192,7 @@ final class ObjectCopy {
             if (!version.hasDeclarations(declarations())) {
                 return false;
             }
+            foreign().finish(returned);
             constructed.resetUnsavedFields();
             extension.recovered(true);
             isIntact = true;
@@ -199,20 +214,20 @@ final class ObjectCopy {
         if (record instanceof JournalRecord.Commit redo
                 && redo.commit().sections().size() == 1
                 && redo.commit().sections().get(0).object() == number) {
-            durable.unsaved()
-                    .foreign(INDEPENDENT)
-                    .apply(record.position(), redo.commit().sections().get(0), this::mayChangeInPlace);
+            foreign().apply(record.position(), redo.commit().sections().get(0), returned);
         } else if (!(record instanceof JournalRecord.Declared declared && declared.object() == number)) {
             throw new StateReadException("Only a recovery can read the record at position " + record.position());
         }
         durable.store().index().read(record);
     }
 
-    /** A reload leaves the old collection to a caller that iterates over it, unless a final field holds it. */
-    private boolean mayChangeInPlace(Object part) {
-        return !hasExposedCollection
-                || !ResultKinds.isCollection(part)
-                || constructed.keptParts().contains(part);
+    private ForeignChanges foreign() {
+        return durable.unsaved().foreign(INDEPENDENT);
+    }
+
+    /** Notes that the database has committed all writes of this process. */
+    void committed() {
+        foreign().committed();
     }
 
     /**
@@ -243,7 +258,7 @@ final class ObjectCopy {
 
     /** Returns a hash of the field types of the state's classes. */
     int declarations() {
-        return durable.unsaved().foreign(INDEPENDENT).declarations();
+        return foreign().declarations();
     }
 
     private void replace(Image next) {
@@ -262,6 +277,9 @@ final class ObjectCopy {
                 return;
             }
 
+            if (next.follows(image)) {
+                reloaded = new Former(foreign(), foreign().takeParts(constructed.keptParts(), returned));
+            }
             successor.context().extend(extension);
             successor.origin().succeed(former.origin());
             store.claims().claim(successor);
@@ -278,14 +296,26 @@ final class ObjectCopy {
                 successor.recover(self);
             });
             pristine = !isSaved;
-            wasReloaded = true;
-            hasExposedCollection = false;
             wasSaved = isSaved;
             image = next;
             loading = null;
         } catch (Throwable failure) {
             successor.end("it could not be reloaded");
             throw failure;
+        } finally {
+            reloaded = null;
+        }
+    }
+
+    /** As {@link ObjectExtension#recovering}. */
+    void recovering(GraphDecoding state, long base, long position) {
+        foreign().recovering(state.stored(), base, position);
+        Former former = reloaded;
+        if (former != null && foreign().continuesNumbersOf(former.numbering)) {
+            state.share(former.parts);
+        } else {
+            state.share(null);
+            returned.upTo(0);
         }
     }
 
@@ -379,6 +409,7 @@ final class ObjectCopy {
 
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
+        ForeignChanges unused = foreign(); // It has to see the first record of a new object.
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
         if (!isUpdating()) {
             newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
@@ -461,17 +492,11 @@ final class ObjectCopy {
     /** Returns false if the object has to be reloaded instead. */
     private boolean resetCaches() {
         try {
-            constructed.resetAfterRollback(
-                    durable.unsaved().foreign(INDEPENDENT).classes(), home::reportNotReset);
+            constructed.resetAfterRollback(durable.unsaved(), home::reportNotReset);
             return true;
         } catch (RuntimeException | VirtualMachineError unfinished) {
             return false; // The rollback has to end. The reload reports a failure that persists.
         }
-    }
-
-    /** Returns whether callers may hold parts that a reload has replaced. */
-    boolean wasReloaded() {
-        return wasReloaded;
     }
 
     // ---- requests by key

@@ -52,6 +52,9 @@ final class ResultKinds {
      * and it is not compared by identity. Both instances refer to the same other durable objects.
      */
     static boolean isValue(@Nullable Object result, Object instance) {
+        if (result == null || !isImmutableHolder(result)) {
+            return result == null || (result != instance && isSimpleValue(result));
+        }
         return !anyWithin(result, ResultKinds::isImmutableHolder, each -> each == instance || !isSimpleValue(each));
     }
 

@@ -29,7 +29,7 @@ final class SharedCall implements Residence.Completion {
 
     private final @Nullable AtomicUnit unit;
     private final List<Rows> stores = new ArrayList<>(1);
-    private boolean hasReloadedObject;
+    private boolean hasUpdatedObject;
 
     /** An object and its condition at the time when the call locked it. */
     private record Locked(SharedObject object, Image image, long writes, boolean hadUnlogged, boolean hadPending) {}
@@ -78,10 +78,10 @@ final class SharedCall implements Residence.Completion {
         return known;
     }
 
-    /** Rejects a change to a part that a reload has replaced, since no record would have it. */
+    /** Rejects a change to a part that an update has replaced, since no record would have it. */
     @Override
     public void beforeCommit(UndoLog log, int from) {
-        if (!hasReloadedObject) {
+        if (!hasUpdatedObject) {
             return;
         }
         for (Object part : WrittenObjects.since(log, from)) {
@@ -91,7 +91,7 @@ final class SharedCall implements Residence.Completion {
                 Class<?> type =
                         part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
                 throw new RefusedCallException("The call was rolled back: it has changed a " + type.getName()
-                        + " that is no longer a part of its object, because the object was reloaded from a shared store."
+                        + " that is no longer a part of its object, because another process has removed or replaced it."
                         + " Get the part again and repeat the call, or get it inside the method that changes it");
             }
         }
@@ -154,7 +154,7 @@ final class SharedCall implements Residence.Completion {
         /** Adds an object that is up to date with its locked row. */
         void add(SharedObject object, Version version, Image image) {
             transaction.add(version, image);
-            hasReloadedObject |= object.copy().wasReloaded();
+            hasUpdatedObject |= object.copy().updates() > 0;
             objects.add(new Locked(object, image, image.writes(), object.hasUnlogged(), object.hasPending()));
         }
 
@@ -241,6 +241,8 @@ final class SharedCall implements Residence.Completion {
                     } else if (isCommitted && each.object.isRemovedByThisThread()) {
                         ObjectCopy copy = each.object.copy();
                         copy.end(ObjectCopy.removed(copy.durable().identity()));
+                    } else if (isCommitted) {
+                        each.object.copy().committed();
                     }
                 }
                 transaction.close();

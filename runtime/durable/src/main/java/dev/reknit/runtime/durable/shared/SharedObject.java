@@ -20,6 +20,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Claim;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Subject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Residence;
@@ -536,6 +537,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     // ---- life cycle
+
+    @Override
+    public void recovering(GraphDecoding state, long base, long position) {
+        copy.recovering(state, base, position);
+    }
 
     @Override
     public void recovered(boolean foundAny) {

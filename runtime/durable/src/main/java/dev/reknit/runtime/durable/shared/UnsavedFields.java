@@ -12,15 +12,22 @@ import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of one class that are not state, and so may cache a value that is derived from it. Thread-safe. */
@@ -41,10 +48,16 @@ final class UnsavedFields {
     /** The transient fields that are not declared {@code @Ephemeral}. */
     private final List<Field> reportable = new ArrayList<>();
 
+    /** Those of them that cannot be a cache, since their type lets nothing be read. */
+    private final List<Field> writeOnly = new ArrayList<>(0);
+
     private final List<Field> savedFinals = new ArrayList<>();
 
     /** An instance as recovery creates it; null until it is needed. */
     private volatile @Nullable Object prototype;
+
+    /** The values of the {@link #reportable} fields in that instance. */
+    private volatile @Nullable Object @Nullable [] initialValues;
 
     private UnsavedFields(Class<?> type) {
         this.type = type;
@@ -69,6 +82,9 @@ final class UnsavedFields {
             }
             if (mayBeCache(field)) {
                 reportable.add(field);
+                if (isWriteOnly(field)) {
+                    writeOnly.add(field);
+                }
             }
         }
     }
@@ -114,6 +130,99 @@ final class UnsavedFields {
         }
     }
 
+    /**
+     * Returns whether {@link #resetValues} leaves no cached data in a part. Otherwise it could clear a flag that marks
+     * such data as outdated. A rollback asks this of each part, so the loops avoid iterators and boxing.
+     */
+    boolean canResetAll(Object part, StateTypes types) {
+        for (int i = 0; i < reportable.size(); i++) {
+            Field field = reportable.get(i);
+            Object value = field.getType().isPrimitive() ? null : Instances.get(field, part);
+            if (value == null || InstanceLock.isDurable(value) || isListener(field, value)) {
+                continue;
+            }
+            Object initial = initialValues(types)[i];
+            boolean isClean;
+            if (Modifier.isFinal(field.getModifiers())) {
+                isClean = isEmpty(value) || CopyRules.isStable(value) || ResultKinds.isValue(value, part);
+            } else if (ResultKinds.isValue(initial, part)) {
+                isClean = ResultKinds.isValue(value, part);
+            } else {
+                isClean = CopyRules.isStable(initial) ? !ResultKinds.isValue(value, part) : isEmpty(value);
+            }
+            if (!isClean) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isListener(Field field, Object value) {
+        return value.getClass().isHidden() || writeOnly.contains(field);
+    }
+
+    private static boolean isWriteOnly(Field field) {
+        try {
+            return isWriteOnly(field.getGenericType());
+        } catch (TypeNotPresentException | LinkageError optionalDependency) {
+            return false;
+        }
+    }
+
+    /** Returns whether a type is an interface whose methods return nothing, or a collection of such objects. */
+    private static boolean isWriteOnly(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            boolean isCollection = Collection.class.isAssignableFrom((Class<?>) generic.getRawType());
+            return isWriteOnly(isCollection ? generic.getActualTypeArguments()[0] : generic.getRawType());
+        }
+        return type instanceof Class<?> plain
+                && plain.isInterface()
+                && Stream.of(plain.getMethods())
+                        .filter(each -> Modifier.isAbstract(each.getModifiers()))
+                        .map(Method::getReturnType)
+                        .distinct()
+                        .toList()
+                        .equals(List.of(void.class));
+    }
+
+    private static boolean isEmpty(Object value) {
+        return (value instanceof Collection<?> elements && elements.isEmpty())
+                || (value instanceof Map<?, ?> map && map.isEmpty())
+                || (value instanceof CharSequence text && text.isEmpty());
+    }
+
+    /** Gives the transient fields that hold immutable values those of a recovered part. */
+    void resetValues(Object part, StateTypes types) {
+        for (int i = 0; i < reportable.size(); i++) {
+            Field field = reportable.get(i);
+            if (!Modifier.isFinal(field.getModifiers()) && holdsValue(field, part)) {
+                Object initial = initialValues(types)[i];
+                if (ResultKinds.isValue(initial, part)) {
+                    Instances.set(field, part, initial);
+                }
+            }
+        }
+    }
+
+    static boolean holdsValue(Field field, Object part) {
+        if (field.getType().isPrimitive()) {
+            return true;
+        }
+        Object value = Instances.get(field, part);
+        return value != null && !InstanceLock.isDurable(value) && ResultKinds.isValue(value, part);
+    }
+
+    private @Nullable Object[] initialValues(StateTypes types) {
+        @Nullable Object[] known = initialValues;
+        if (known == null) {
+            known = reportable.stream()
+                    .map(each -> Instances.get(each, prototype(types)))
+                    .toArray();
+            initialValues = known;
+        }
+        return known;
+    }
+
     /** Recovers an instance from zero bytes, which stand for null, 0 and false in its final fields. */
     private Object prototype(StateTypes types) {
         Object known = prototype;
@@ -132,26 +241,31 @@ final class UnsavedFields {
      * Names the transient fields of a new or reset object that hold a mutable object. Each may be a cache, which would
      * become stale, or a list of listeners, which must stay.
      *
-     * @param parts objects of the state, which are never stale
+     * @param isPart tests for objects of the state, which are never stale
      */
-    void reportMutable(Object holder, Set<Object> parts, Consumer<String> to) {
-        for (Field each : reportable) {
-            Object value = Instances.get(each, holder);
-            if (!CopyRules.isStable(value) && !ResultKinds.isValue(value, holder) && !parts.contains(value)) {
-                to.accept(name(each));
+    void reportMutable(Object holder, Predicate<Object> isPart, Consumer<Field> to) {
+        for (int i = 0; i < reportable.size(); i++) {
+            Field field = reportable.get(i);
+            Object value = field.getType().isPrimitive() ? null : Instances.get(field, holder);
+            if (value != null
+                    && !CopyRules.isStable(value)
+                    && !ResultKinds.isValue(value, holder)
+                    && !isPart.test(value)) {
+                to.accept(field);
             }
         }
     }
 
     /** Names the non-final transient fields. */
-    void reportAll(Consumer<String> to) {
-        resettable.stream()
-                .filter(UnsavedFields::mayBeCache)
-                .map(UnsavedFields::name)
-                .forEach(to);
+    void reportAll(Consumer<Field> to) {
+        for (int i = 0; i < reportable.size(); i++) {
+            if (!Modifier.isFinal(reportable.get(i).getModifiers())) {
+                to.accept(reportable.get(i));
+            }
+        }
     }
 
-    private static String name(Field field) {
+    static String name(Field field) {
         return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 }

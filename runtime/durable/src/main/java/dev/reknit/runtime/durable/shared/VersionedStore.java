@@ -110,6 +110,9 @@ public interface VersionedStore extends SharedStore {
         void discard();
 
         boolean isDiscarded();
+
+        /** Returns false if the commits of an earlier image were removed with the object, or are known to be lost. */
+        boolean follows(Image earlier);
     }
 
     /** One SQL transaction, with the row locks of an outermost call. For one thread. */

@@ -116,6 +116,10 @@ final class ConstructedObjects {
             graph.outdated(); // Later changes must not build on the record of another kind of collection.
         }
         graph.bindGiven(slot, there);
+        if (graph.reuse != null && graph.reuse.takeConstructed(slot, there)) {
+            assignFinals(slot, there, serializer);
+            return;
+        }
         serializer.clear(there);
         StateReader.Place place = graph.enter(slot, slot);
         reader.begin(type);

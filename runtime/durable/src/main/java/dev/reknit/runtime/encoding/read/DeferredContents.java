@@ -99,6 +99,10 @@ final class DeferredContents {
         }
     }
 
+    boolean isAnyWaiting() {
+        return !waiting.isEmpty();
+    }
+
     boolean isWaiting(int slot) {
         return waiting.containsKey(slot);
     }
@@ -218,7 +222,7 @@ final class DeferredContents {
                 .toArray();
     }
 
-    private boolean findsItsKeys(int slot) {
+    boolean findsItsKeys(int slot) {
         Object made = stored.slots().objects[slot];
         return !((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Set<?> keys)
                 || keys.stream().allMatch(keys::contains);

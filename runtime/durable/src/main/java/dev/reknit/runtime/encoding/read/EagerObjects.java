@@ -64,7 +64,7 @@ final class EagerObjects {
         clear();
     }
 
-    private boolean isAny() {
+    boolean isAny() {
         if (!searched) {
             searched = true;
             Set<StoredClass> types = new HashSet<>(records);

@@ -1,10 +1,12 @@
 package dev.reknit.runtime.encoding.read;
 
+import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.encoding.write.NumberSet;
 import dev.reknit.runtime.state.InstanceLock;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,14 @@ public final class GraphPatch {
 
     /** The saved objects by number. Null until a patch needs another object than the root. */
     private @Nullable Map<Long, Object> objects;
+
+    /** The keys of {@link #objects}, for tests that allocate nothing. */
+    private NumberSet numbers = new NumberSet();
+
+    private MutableKeys keys = new MutableKeys();
+
+    /** Null until a collection may have to be copied. */
+    private @Nullable CollectionCopies copies;
 
     /** @param independent the classes whose unsaved fields do not depend on the state */
     public GraphPatch(ObjectTable table, StateTypes types, Object root, InstanceLock lock, Set<Class<?>> independent) {
@@ -67,12 +76,12 @@ public final class GraphPatch {
      * Applies one encoding to a graph that has no unsaved changes.
      *
      * @param records passes the records of the encoding to a sink, each in an array of its own
-     * @param mayChange tests, before any change, whether an existing object may be changed
+     * @param returned the collections that are copied instead of changed; {@link #finish} must follow
      * @param changed receives each object that was changed or created
      * @throws StateReadException if the encoding cannot be applied in place
      */
     public void apply(
-            long rootNumber, Consumer<RecordSink> records, Predicate<Object> mayChange, Consumer<Object> changed) {
+            long rootNumber, Consumer<RecordSink> records, ReturnedCollections returned, Consumer<Object> changed) {
         ObjectLoader loader = new ObjectLoader(types);
         loader.stored().classes().addAll(classes.all());
         ByteArrayOutputStream entries = new ByteArrayOutputStream();
@@ -87,7 +96,70 @@ public final class GraphPatch {
         if (!classes.allowPatches() || rootNumber != table.number(root)) {
             throw PatchEntries.declined("other classes or another root");
         }
-        new PatchEntries(this, table, loader, lock, changed).apply(entries.toByteArray(), mayChange);
+        new PatchEntries(this, table, loader, lock, returned, changed).apply(entries.toByteArray());
+    }
+
+    /** Returns the object that receives the changes of a saved one: that object, or its copy. */
+    Object toChange(Object object, ReturnedCollections returned) {
+        if (object != root) {
+            keys.beforeChange(object);
+        }
+        if (returned.isAlwaysChangedInPlace(object)) {
+            return object;
+        }
+        if (copies == null) {
+            copies = new CollectionCopies(this, table, keys);
+        }
+        return copies.toChange(object, table.number(object), returned);
+    }
+
+    /**
+     * Ends a series of patches, in which each collection has been copied only once.
+     *
+     * @throws StateReadException as {@link #apply} does
+     */
+    public void finish(ReturnedCollections returned) {
+        publish(returned);
+        keys.verify();
+    }
+
+    void publish(ReturnedCollections returned) {
+        if (copies != null) {
+            copies.publish(returned);
+        }
+    }
+
+    /**
+     * Returns the objects up to a number, for a reload. They include those that a declined patch has unlinked. No patch
+     * may follow.
+     */
+    public Map<Long, Object> takeObjects(long highest) {
+        Map<Long, Object> all = objects == null ? new HashMap<>() : objects;
+        forgetObjects();
+        addReachable(all);
+        all.keySet().removeIf(number -> number == 0 || number > highest);
+        return all;
+    }
+
+    long rootNumber() {
+        return table.number(root);
+    }
+
+    Map<Long, Object> objects() {
+        if (objects == null) {
+            objects = new HashMap<>();
+            addReachable(objects);
+        }
+        return objects;
+    }
+
+    private void addReachable(Map<Long, Object> to) {
+        for (GraphWalk walk = new GraphWalk(table, root); !walk.isDone(); walk.read()) {
+            long number = table.number(walk.next());
+            to.put(number, walk.next());
+            keys.add(number, walk.next());
+            numbers.add(number);
+        }
     }
 
     /** Returns the saved object with a number; null if the graph has none. */
@@ -96,29 +168,42 @@ public final class GraphPatch {
         if (number == table.number(root)) {
             return root;
         }
-        if (objects == null) {
-            objects = new HashMap<>();
-            for (GraphWalk walk = new GraphWalk(table, root); !walk.isDone(); walk.read()) {
-                add(walk.next());
-            }
-        }
-        Object found = objects.get(number);
+        Object found = objects().get(number);
         return found != null && table.isSaved(found) && table.number(found) == number ? found : null;
     }
 
+    /** Notes an object that is new or has changed. */
     void add(Object object) {
         if (objects != null) {
-            objects.put(table.number(object), object);
+            long number = table.number(object);
+            objects.put(number, object);
+            keys.add(number, object);
+            numbers.add(number);
+            if (copies != null) {
+                copies.changed(number);
+            }
+        }
+    }
+
+    void addIfAbsent(Object object) {
+        if (!numbers.has(table.number(object))) {
+            add(object);
         }
     }
 
     /** Notes the objects that this process has written to the journal. */
-    public void written(List<Object> encoded) {
-        encoded.forEach(this::add);
+    public void written(GraphEncoding encoding) {
+        if (objects != null) {
+            encoding.written().forEach(this::add);
+            encoding.forEachKeyed(this::add);
+        }
     }
 
     /** Releases the objects that may have left the graph. Called when the whole graph or a file is written. */
     public void forgetObjects() {
         objects = null;
+        numbers = new NumberSet();
+        keys = new MutableKeys();
+        copies = null;
     }
 }

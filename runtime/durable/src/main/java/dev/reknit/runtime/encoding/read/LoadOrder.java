@@ -67,13 +67,15 @@ final class LoadOrder {
     /** Loads all queued objects. While an eager object is under construction, skips those that need another one. */
     void drain() {
         boolean before = graph.late().now(false);
-        while (!queue.isEmpty() || (nested == 0 && !postponedInOrder.isEmpty())) {
-            if (queue.isEmpty()) {
-                loadIfPostponed(postponedInOrder.take());
-            } else {
-                loadOrPostpone(queue.take());
+        do {
+            while (!queue.isEmpty() || (nested == 0 && !postponedInOrder.isEmpty())) {
+                if (queue.isEmpty()) {
+                    loadIfPostponed(postponedInOrder.take());
+                } else {
+                    loadOrPostpone(queue.take());
+                }
             }
-        }
+        } while (graph.reuse != null && graph.reuse.updateNext());
         boolean unused = graph.late().now(before);
     }
 

@@ -71,7 +71,7 @@ public final class ObjectLoader implements ReadContext {
     /** The slots whose objects were created by application constructors, and are only refilled. */
     final BitSet given = new BitSet();
 
-    private final EagerObjects eager = new EagerObjects(stored);
+    final EagerObjects eager = new EagerObjects(stored);
     private final LoadOrder order = new LoadOrder(this, stored, eager, underWay);
 
     /** The depth at which fields are read without creating eager objects; -1 for none. */
@@ -118,6 +118,9 @@ public final class ObjectLoader implements ReadContext {
     /** Null unless the objects are read only to check them. */
     private final @Nullable ReadRehearsal rehearsal;
 
+    @Nullable
+    PartReuse reuse;
+
     public ObjectLoader(StateTypes types) {
         this(types, null);
     }
@@ -133,6 +136,11 @@ public final class ObjectLoader implements ReadContext {
     public void record(int type, byte[] bytes) {
         stored.record(type, bytes);
         eager.clear();
+    }
+
+    /** See {@link GraphDecoding#share}. */
+    public void reuse(LiveParts live) {
+        reuse = new PartReuse(this, live);
     }
 
     /** See {@link GraphDecoding#read}. */
@@ -436,6 +444,10 @@ public final class ObjectLoader implements ReadContext {
                 && types.owners() != StateOwners.NONE) {
             return owner(slot, type, serializer.type());
         }
+        Object live = reuse == null || opaque.get(slot) ? null : reuse.take(slot);
+        if (live != null) {
+            return live;
+        }
         StateReader.Place place = enter(slot, slot);
         depth++;
         reader.begin(type);
@@ -477,6 +489,9 @@ public final class ObjectLoader implements ReadContext {
         finals.finish();
         drain();
         late.fillAll();
+        if (reuse != null) {
+            reuse.finish();
+        }
         late.settle(given, collapsed::add);
         converted |= libraryTables.rehash(collapsed::add);
         copies.forEach(CopiedComponent::complete);
@@ -556,6 +571,9 @@ public final class ObjectLoader implements ReadContext {
 
     /** Loads the non-final fields and the contents of an object. */
     void load(int slot) {
+        if (reuse != null && reuse.load(slot, withoutEager == depth, lenientSlots.get(slot))) {
+            return;
+        }
         StoredClass type = typeOf(slot);
         Object made = Objects.requireNonNull(slots.objects[slot]);
         Serializer serializer = formNow(slot, made);

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,14 +39,15 @@ import org.jspecify.annotations.Nullable;
  * refills those that are written whole. Fields, keys, and the splices of lists and arrays are changed directly, and
  * so are most {@link OrderedSplices}. Any other edited collection is refilled from its encoded copy.
  *
- * <p>A change by key is declined unless the key is a value, because the hash or order of any other key may have changed
- * together with the collection. Used once.
+ * <p>A change by key is declined unless the key is a value or is hashed by identity, because the hash or order of any
+ * other key may have changed together with the collection. Used once.
  */
 final class PatchEntries {
     private final GraphPatch graph;
     private final ObjectTable table;
     private final ObjectLoader loader;
     private final InstanceLock lock;
+    private final ReturnedCollections returned;
     private final Consumer<Object> changed;
     private final StoredGraph stored;
     private final Slots slots;
@@ -77,7 +77,13 @@ final class PatchEntries {
             @Nullable OrderedSplices splices) {}
 
     PatchEntries(
-            GraphPatch graph, ObjectTable table, ObjectLoader loader, InstanceLock lock, Consumer<Object> changed) {
+            GraphPatch graph,
+            ObjectTable table,
+            ObjectLoader loader,
+            InstanceLock lock,
+            ReturnedCollections returned,
+            Consumer<Object> changed) {
+        this.returned = returned;
         this.graph = graph;
         this.table = table;
         this.loader = loader;
@@ -102,7 +108,7 @@ final class PatchEntries {
         return key;
     }
 
-    void apply(byte[] entries, Predicate<Object> mayChange) {
+    void apply(byte[] entries) {
         loader.record(RecordSink.OBJECTS, takeChanges(new ByteInput(entries, 0, entries.length)));
         int whole = slots.count();
         for (Change each : changes) {
@@ -111,7 +117,6 @@ final class PatchEntries {
             }
         }
         bind(whole);
-        checkChangeable(whole, mayChange);
 
         Object unused = ApplicationCode.run(() -> {
             for (int slot = 0; slot < whole; slot++) {
@@ -120,6 +125,10 @@ final class PatchEntries {
                 }
             }
             changes.forEach(this::change);
+            loader.drain();
+            if (loader.late().isAnyWaiting() || loader.eager.isAny()) {
+                graph.publish(returned); // The hash or order of a key may depend on a collection that it holds.
+            }
             loader.finish();
             return true;
         });
@@ -130,19 +139,6 @@ final class PatchEntries {
     }
 
     // ---- before any object changes
-
-    private void checkChangeable(int whole, Predicate<Object> mayChange) {
-        boolean may = true;
-        for (Change each : changes) {
-            may &= mayChange.test(each.object);
-        }
-        for (int slot = 0; slot < whole; slot++) {
-            may &= !isRefilled(slot) || mayChange.test(live(slots.number(slot)));
-        }
-        if (!may) {
-            throw declined("changes of an object that is in use");
-        }
-    }
 
     private boolean isRefilled(int slot) {
         return slots.number(slot) <= last && !stored.typeOf(slot).descriptor.isFixed();
@@ -160,7 +156,7 @@ final class PatchEntries {
                 whole.putBytes(in.bytes, start, in.at - start);
             } else if (!body.atEnd()) {
                 byte kind = in.bytes[body.at] < EditEntries.EDITS ? EditEntries.STORED_KEYS : body.one();
-                takeChange(live(number), number, kind, body, whole);
+                takeChange(graph.toChange(live(number), returned), number, kind, body, whole);
             }
         }
         return Arrays.copyOf(whole.bytes(), whole.length());
@@ -226,7 +222,7 @@ final class PatchEntries {
         if (!serializer.descriptor().equals(type) || (!type.isFixed() && !isRefillable)) {
             throw declined("a new state of a " + type.name());
         }
-        loader.bindLive(slot, object);
+        loader.bindLive(slot, type.isFixed() ? object : graph.toChange(object, returned));
     }
 
     // ---- direct changes
@@ -272,10 +268,11 @@ final class PatchEntries {
     private void changeKeys(Object collection) {
         while (!reader.atEnd()) {
             boolean isThere = reader.bool();
-            if (reader.bytes[reader.at] == Tag.OBJECT) {
-                throw declined("an object as a key");
+            boolean isPart = reader.bytes[reader.at] == Tag.OBJECT;
+            Object key = isPart ? reader.takeReference() : checkedKey(collection, reader.takeReference());
+            if (isPart && !MutableKeys.isFoundByIdentity(collection, Objects.requireNonNull(key))) {
+                throw declined("a key whose hash or order may have changed");
             }
-            Object key = checkedKey(collection, reader.takeReference());
             if (collection instanceof Map<?, ?> map && isThere) {
                 ((Map<@Nullable Object, @Nullable Object>) map).put(key, reader.takeReference());
             } else if (collection instanceof Map<?, ?> map) {
@@ -354,7 +351,6 @@ final class PatchEntries {
                 table.numberBehind(number);
             } else if (number > last) {
                 table.put(object, number);
-                graph.add(object);
             }
         }
         for (int slot = 0; slot < whole; slot++) {
@@ -382,6 +378,7 @@ final class PatchEntries {
     private void watch(Object object, long number) {
         table.watch(object, number);
         boolean unused = table.isChanged(object, false);
+        graph.add(object);
         changed.accept(object);
     }
 }

@@ -59,6 +59,10 @@ public final class Slots {
         return numbers[slot];
     }
 
+    public long highestNumber() {
+        return Arrays.stream(numbers, 0, count).max().orElse(0);
+    }
+
     /** Returns the slot of a number, or -1 if it has none. */
     public int find(long number) {
         int mask = table.length - 1;

@@ -428,6 +428,12 @@ public final class StoredGraph {
         return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
     }
 
+    @Nullable
+    Piece firstPiece(int slot) {
+        List<Piece> more = pieces.get(slot);
+        return more == null || more.isEmpty() ? null : more.get(0);
+    }
+
     public boolean hasChangesByKey(int slot) {
         List<Piece> more = pieces(slot);
         return !more.isEmpty() && more.stream().anyMatch(each -> each.kind() == DescriptorTable.CHANGES);

@@ -41,6 +41,10 @@ public final class WrittenKeys {
      */
     private @Nullable Object[] stored = NONE;
 
+    public Object collection() {
+        return collection;
+    }
+
     private void findAll(boolean byBytes) {
         stored = byBytes ? keys : keys.clone();
         for (int i = 0; i < found.length; i++) {

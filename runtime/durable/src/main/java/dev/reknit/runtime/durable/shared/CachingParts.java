@@ -1,0 +1,82 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.runtime.durable.changes.ForeignChanges;
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.changes.WrittenObjects;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The parts of a state that have transient fields. The state is searched once after each load or checkpoint; from then
+ * on, the journal records show the new parts. Guarded by the object's lock.
+ */
+final class CachingParts implements Consumer<Object> {
+    private final UnsavedState state;
+    private final Object root;
+    private final Set<Object> saved = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private CachingParts(UnsavedState state, Object root) {
+        this.state = state;
+        this.root = root;
+        for (GraphWalk walk = new GraphWalk(state.table(), root); !walk.isDone(); walk.read()) {
+            accept(walk.next());
+        }
+    }
+
+    static CachingParts of(UnsavedState state, Object root) {
+        ForeignChanges records = state.foreign(UnsavedFields.INDEPENDENT);
+        CachingParts parts = records.observer() instanceof CachingParts known ? known : new CachingParts(state, root);
+        records.observe(parts);
+        return parts;
+    }
+
+    /** Notes an object that has been saved. */
+    @Override
+    public void accept(Object part) {
+        if (isCaching(part)) {
+            saved.add(part);
+        }
+    }
+
+    private static boolean isCaching(Object part) {
+        return UnsavedFields.of(part.getClass()).mayHaveCache() && !InstanceLock.isDurable(part);
+    }
+
+    /** Visits each part at least once, including those that the open transaction has added. */
+    void forEach(Consumer<Object> action) {
+        ObjectTable table = state.table();
+        for (Object each : saved) {
+            if (table.isSaved(each)) {
+                action.accept(each);
+            }
+        }
+
+        UndoLog log = UndoLog.current();
+        Deque<Object> ahead = new ArrayDeque<>(table.isSaved(root) ? List.of() : List.of(root));
+        if (log != null) {
+            WrittenObjects.since(log, 0).stream().filter(table::isSaved).forEach(ahead::add);
+        }
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
+            if (seen.add(next)) {
+                if (isCaching(next)) {
+                    action.accept(next);
+                }
+                table.trial().forEachHeld(next, held -> {
+                    if (!table.isSaved(held) && !InstanceLock.isDurable(held)) {
+                        ahead.add(held);
+                    }
+                });
+            }
+        }
+    }
+}

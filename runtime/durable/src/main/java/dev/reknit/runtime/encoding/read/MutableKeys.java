@@ -1,0 +1,98 @@
+package dev.reknit.runtime.encoding.read;
+
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.CopyRules;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/**
+ * Finds the hash tables that a {@link GraphPatch} has left with a key in the wrong bucket. If another process removes a
+ * key, changes it and adds it again at the same position, its record has only the key. Guarded by the graph's lock.
+ */
+final class MutableKeys {
+    private static final ClassValue<Boolean> HAS_HASH_CODE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return type.getMethod("hashCode").getDeclaringClass() != Object.class;
+            } catch (NoSuchMethodException impossible) {
+                throw new AssertionError(impossible);
+            }
+        }
+    };
+
+    /** The hash tables that may have mutable keys, by number. */
+    private final Map<Long, Object> tables = new HashMap<>(0);
+
+    /** The hash codes that the changed parts had before. */
+    private final Map<Object, Integer> hashes = new IdentityHashMap<>(0);
+
+    private boolean mayHaveMoved;
+
+    /** Returns whether a key keeps its place in a collection, whatever happens to its fields. */
+    static boolean isFoundByIdentity(Object collection, Object key) {
+        return !isSorted(collection) && !HAS_HASH_CODE.get(key.getClass());
+    }
+
+    private static boolean isSorted(Object collection) {
+        return collection instanceof SortedMap || collection instanceof SortedSet;
+    }
+
+    /** Notes an object that is new or has changed. */
+    void add(long number, Object object) {
+        if ((object instanceof Map || object instanceof Set)
+                && !isSorted(object)
+                && ConstructedCollections.isPlain(Serializers.of(object))) {
+            tables.put(number, object);
+        }
+    }
+
+    void beforeChange(Object part) {
+        if (!tables.isEmpty() && part instanceof Saveable && HAS_HASH_CODE.get(part.getClass())) {
+            hashes.computeIfAbsent(part, MutableKeys::hash);
+        }
+    }
+
+    /** Notes a change of a collection within a part, whose hash code may depend on it. */
+    void nestedChange() {
+        mayHaveMoved = true;
+    }
+
+    private static int hash(Object part) {
+        try {
+            return part.hashCode();
+        } catch (RuntimeException | StackOverflowError notAKey) {
+            return 0;
+        }
+    }
+
+    /** Declines the patches since the last call if a table no longer finds all its keys. */
+    void verify() {
+        boolean isNeeded =
+                mayHaveMoved || hashes.entrySet().stream().anyMatch(each -> hash(each.getKey()) != each.getValue());
+        mayHaveMoved = false;
+        hashes.clear();
+        if (isNeeded) {
+            tables.values().removeIf(each -> !verify(each));
+        }
+    }
+
+    /** Returns false at the first key that cannot move, so that a table of strings costs nothing. */
+    private static boolean verify(Object table) {
+        Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
+        for (Object each : keys) {
+            if (each != null && (CopyRules.isStable(each) || !HAS_HASH_CODE.get(each.getClass()))) {
+                return false;
+            }
+            if (!keys.contains(each)) {
+                throw PatchEntries.declined("a key whose hash code has changed");
+            }
+        }
+        return !keys.isEmpty();
+    }
+}
