@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.benchmarks.incident.Incident.Kind;
 import dev.reknit.benchmarks.incident.Incident.Traffic;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +59,25 @@ class RandomIncidentsTest {
         assertThat(run(incident, Contender.ADAPTIVE).answered())
                 .as("seed %d", seed)
                 .isGreaterThan(40);
+    }
+
+    @Test
+    void slowServerWithRareFastAnswers_limitRecoversAfterAHang() {
+        Incident incident = new Incident("slow", Kind.SLOWER, 5, 0, 40 * SECOND, Traffic.of(200, 1));
+        AtomicInteger requests = new AtomicInteger();
+        Outcomes outcomes = Trial.inVirtualTime(
+                incident,
+                client -> {
+                    Endpoint server = () -> client.loop().nanoTime() < 2 * SECOND
+                            ? new CompletableFuture<>()
+                            : requests.getAndIncrement() % 50 == 0
+                                    ? CompletableFuture.completedFuture("cached")
+                                    : client.server().send();
+                    return Contender.RESILIENT.guard(
+                            new Client("client", server, client.timeoutNanos(), client.loop()));
+                },
+                seed);
+        assertThat(outcomes.answered()).as("seed %d", seed).isGreaterThan(75);
     }
 
     @Test

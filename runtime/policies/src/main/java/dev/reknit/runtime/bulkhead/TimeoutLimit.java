@@ -36,6 +36,8 @@ final class TimeoutLimit {
     /** The growth for each slow answer, and so the share of attempts that time out under steady overload. */
     private static final double MIN_GROWTH = 0.02;
 
+    private static final int CAUTIOUS_TIMEOUTS = 3;
+
     private volatile boolean limiting;
     private double limit;
     private int consecutive;
@@ -45,6 +47,7 @@ final class TimeoutLimit {
 
     private long sinceNanos;
     private long admittedNanos;
+    private long loweredNanos;
 
     /** When the limit was last needed. */
     private long neededNanos;
@@ -94,13 +97,18 @@ final class TimeoutLimit {
             long took = now - start;
             fastestNanos = Math.min(fastestNanos, took);
             if (took < timeoutNanos) {
-                growth = Math.max(MIN_GROWTH, 1 - 4.0 * (took - fastestNanos) / (timeoutNanos - fastestNanos));
+                growth = Math.max(minGrowth(now), 1 - 4.0 * (took - fastestNanos) / (timeoutNanos - fastestNanos));
             }
         }
         if (2 * running > limit) {
             limit += growth;
             neededNanos = now;
         }
+    }
+
+    /** Rises with the time since the last timeout, because slow answers without timeouts do not come from a queue. */
+    private double minGrowth(long now) {
+        return Math.min(1, MIN_GROWTH * Math.max(1, (double) (now - loweredNanos) / timeoutNanos - CAUTIOUS_TIMEOUTS));
     }
 
     /** Records a timeout; the parameters are those of an answer. */
@@ -122,6 +130,7 @@ final class TimeoutLimit {
         boolean overtaken = answeredStart - sinceNanos >= 0 && (!timed || answeredStart - start > timeoutNanos / 4);
         if (!overtaken) {
             limit = Math.max(1, Math.min(limit, running) - 1);
+            loweredNanos = now;
             neededNanos = now;
         }
     }
