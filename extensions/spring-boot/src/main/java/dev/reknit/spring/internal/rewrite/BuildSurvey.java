@@ -42,6 +42,7 @@ public final class BuildSurvey {
     private final List<Source> sources = new ArrayList<>();
     private final Map<UUID, ClassPath> classPaths = new HashMap<>();
     private final Map<String, String> aliases = new HashMap<>();
+    private final Map<Path, SettingsFile> settingsFiles = new HashMap<>();
     private final SettingsDifferences settings = new SettingsDifferences();
     private boolean timeLimits;
     private boolean rejections;
@@ -72,7 +73,9 @@ public final class BuildSurvey {
         } else if (file.getSourcePath().endsWith("gradle/libs.versions.toml")) {
             aliases.putAll(GradleEdit.aliases(SourceText.of(file)));
         } else if (library == OldLibrary.RESILIENCE4J && SettingsFile.isSettings(file)) {
-            settings.addNames(SettingsFile.of(file));
+            SettingsFile parsed = SettingsFile.of(file);
+            settingsFiles.put(file.getSourcePath(), parsed);
+            settings.addNames(parsed);
         } else if (SourceText.isJava(file) || SourceText.isKotlinOrGroovy(file)) {
             ModuleNeeds needs = SourceNeeds.of(file, library);
             sources.add(new Source(file.getSourcePath(), project, needs));
@@ -102,6 +105,7 @@ public final class BuildSurvey {
                     needs.marks.addAll(ModuleNeeds.OF_BREAKERS);
                     needs.marks.add(ReviewMark.CLOUD_THREAD_POOL);
                 }
+                needs.hadCloudFactory = classPath.cloudFactory();
                 needs.withoutCloudBulkheads = classPath.cloudFactory() && !classPath.bulkhead();
                 if (classPath.reactor()) {
                     needs.hadReactorOperators = true;
@@ -177,6 +181,12 @@ public final class BuildSurvey {
     boolean keepsLibrary() {
         return library == OldLibrary.SPRING_RETRY
                 && classPaths.values().stream().anyMatch(ClassPath::springRetryClient);
+    }
+
+    /** Returns whether a settings file exists, and has a property. */
+    boolean sets(Path file, String property) {
+        SettingsFile parsed = settingsFiles.get(file);
+        return parsed != null && parsed.sets(property);
     }
 
     boolean hasFile(Path path) {

@@ -36,6 +36,9 @@ final class ModuleNeeds {
     boolean weavesTests;
     boolean hasMainSources;
 
+    /** Whether this is an application that is compiled with Spring Cloud's factory. */
+    boolean hadCloudFactory;
+
     /** Whether this is an application that is compiled with Spring Cloud's factory, but without bulkheads. */
     boolean withoutCloudBulkheads;
 
@@ -63,6 +66,7 @@ final class ModuleNeeds {
         testArtifacts.addAll(other.testArtifacts);
         weavesMain |= other.weavesMain;
         weavesTests |= other.weavesTests;
+        hadCloudFactory |= other.hadCloudFactory;
         withoutCloudBulkheads |= other.withoutCloudBulkheads;
         hadReactorOperators |= other.hadReactorOperators;
         hasMainSources |= other.hasMainSources;

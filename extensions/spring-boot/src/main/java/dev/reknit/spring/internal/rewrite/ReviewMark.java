@@ -142,8 +142,8 @@ enum ReviewMark {
             "Rename one, or spell them alike:"),
     CLOUD_THREAD_POOL(
             "CloudThreadPool",
-            "Spring Cloud's thread pool grew only when its queue was full, and now runs maxThreadPoolSize calls at once, or without settings 100 more than there are processors.",
-            "Set maxThreadPoolSize under resilience4j.thread-pool-bulkhead to the number that may run together."),
+            "Spring Cloud's thread pool for blocking calls grew only when its queue was full, and now runs maxThreadPoolSize calls at once, or without pool settings 100 more than there are processors.",
+            "If there are blocking calls, set maxThreadPoolSize under resilience4j.thread-pool-bulkhead to the number that may run together."),
     RESILIENCE4J(
             "Resilience4j",
             "This code uses Resilience4j, which no longer sees or controls the guarded calls.",
