@@ -7,22 +7,21 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the library that a compatibility replaces. Code that still uses it compiles, but sees no guarded call. */
+/**
+ * Finds Resilience4j on the class path. Code that still uses it compiles, but sees no guarded call. Spring Retry is not
+ * reported, because other Spring projects need it.
+ */
 final class ReplacedLibrary {
     private ReplacedLibrary() {}
 
     /** Returns where a class of the library is; null if it is not on the class path. */
-    static @Nullable URL find(Compatibility library, @Nullable ClassLoader loader) {
+    static @Nullable URL find(@Nullable ClassLoader loader) {
         ClassLoader classes = Objects.requireNonNullElse(loader, ReplacedLibrary.class.getClassLoader());
-        return switch (library) {
-            case NONE -> null;
-            case RESILIENCE4J -> classes.getResource("io/github/resilience4j/core/Registry.class");
-            case SPRING_RETRY -> classes.getResource("org/springframework/retry/RetryOperations.class");
-        };
+        return classes.getResource("io/github/resilience4j/core/Registry.class");
     }
 
     static void report(Compatibility library, @Nullable ClassLoader loader, Consumer<Event> warnings) {
-        URL found = find(library, loader);
+        URL found = library == Compatibility.RESILIENCE4J ? find(loader) : null;
         if (found != null) {
             warnings.accept(SpringCode.SPRING_REPLACED_LIBRARY_PRESENT.with(library.text(), found.toString()));
         }

@@ -78,7 +78,7 @@ final class Resilience4jSettings {
         }
         Resilience4jProperties properties = new Resilience4jProperties(context.getEnvironment(), "resilience4j");
         if (Validity.compatibility(selected) != Compatibility.RESILIENCE4J) {
-            if (ReplacedLibrary.find(Compatibility.RESILIENCE4J, loader) == null) {
+            if (ReplacedLibrary.find(loader) == null) {
                 properties.unread().stream()
                         .findFirst()
                         .ifPresent(each -> warnings.accept(SpringCode.SPRING_RESILIENCE4J_NOT_READ.with(place(each))));

@@ -284,7 +284,7 @@ class CompatibilityTest {
     @ParameterizedTest
     @CsvSource({
         "resilience4j, io/github/resilience4j/core/Registry.class, true",
-        "spring-retry, org/springframework/retry/RetryOperations.class, true",
+        "spring-retry, org/springframework/retry/RetryOperations.class, false",
         "none, io/github/resilience4j/core/Registry.class, false"
     })
     void replacedLibraryOnTheClassPath_isLogged(

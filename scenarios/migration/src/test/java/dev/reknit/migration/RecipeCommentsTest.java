@@ -134,8 +134,7 @@ class RecipeCommentsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            resilience4j | LateOutcome NestedCalls CancelledTrials SlowDefault \
-                         | @CircuitBreaker(name = "a") void m() {} @CircuitBreaker(name = "b") void n() {}
+            resilience4j | `` | @CircuitBreaker(name = "a") void m() {} @CircuitBreaker(name = "b") void n() {}
             resilience4j | `` | @Retry(name = "a") void m() throws IOException {} @Bulkhead(name = "a") void n() throws Exception {}
             resilience4j | `` | void m(io.github.resilience4j.circuitbreaker.CallNotPermittedException open) {}
             resilience4j | Interrupt | @Retry(name = "a") void m() throws Exception {} @Retry(name = "a") void n() throws Exception {}

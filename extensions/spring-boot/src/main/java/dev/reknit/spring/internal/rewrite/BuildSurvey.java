@@ -21,7 +21,7 @@ import org.openrewrite.java.tree.JavaType;
 
 /** What the steps know about the whole build, before any file is changed. A module is known by its folder. */
 public final class BuildSurvey {
-    static final String APPLICATION = "org.springframework.boot.autoconfigure.SpringBootApplication";
+    private static final String APPLICATION = "org.springframework.boot.autoconfigure.SpringBootApplication";
 
     private static final Path ROOT = Path.of("");
     private static final String CLOUD_FACTORY = "org.springframework.cloud.circuitbreaker.resilience4j.";
@@ -99,10 +99,10 @@ public final class BuildSurvey {
             String name = OldLibrary.name(each);
             timeLimits |= name.startsWith("io.github.resilience4j.timelimiter.");
             rejections |= REJECTING.matcher(name).matches();
+            needs.isWebApplication |= name.equals(APPLICATION) && needs.hasMainSources && classPath.web();
             if (name.equals(APPLICATION) && needs.hasMainSources && classPath.library()) {
                 needs.mainArtifacts.add(ModuleNeeds.STARTER);
                 if (classPath.cloudFactory()) {
-                    needs.marks.addAll(ModuleNeeds.OF_BREAKERS);
                     needs.marks.add(ReviewMark.CLOUD_THREAD_POOL);
                 }
                 needs.hadCloudFactory = classPath.cloudFactory();
@@ -152,9 +152,9 @@ public final class BuildSurvey {
         return timeLimits || cloudFactory;
     }
 
-    /** Returns whether a file is compiled with Spring MVC or WebFlux, and a policy in any module can reject calls. */
-    boolean answersRejections(SourceFile file) {
-        return rejections && classPath(file).web();
+    /** Returns whether a module is a web application, and a policy in any module can reject calls. */
+    boolean answersRejections(ModuleNeeds needs) {
+        return rejections && needs.isWebApplication;
     }
 
     /**

@@ -39,6 +39,11 @@ public final class MigrateBuild extends MigrationStep {
             "Spring Cloud limited concurrent calls here, because resilience4j-bulkhead was on the class path.",
             NO_BULKHEADS.key(),
             "true");
+    private static final Addition FORMER_STATUS = new Addition(
+            OF_SPRING,
+            "An unhandled rejection is answered with 500, as before. Remove this to answer with 503 or 429.",
+            "reknit.web.rejections",
+            "false");
 
     /** A property for a resource of a module. */
     private record Addition(String file, String comment, String key, String value) {
@@ -161,6 +166,9 @@ public final class MigrateBuild extends MigrationStep {
             additions.add(NO_BULKHEADS);
         } else if (needs.hadCloudFactory && !BULKHEADS.isSetIn(module, survey)) {
             additions.add(BULKHEADS);
+        }
+        if (survey.answersRejections(needs) && !FORMER_STATUS.isSetIn(module, survey)) {
+            additions.add(FORMER_STATUS);
         }
         return additions;
     }

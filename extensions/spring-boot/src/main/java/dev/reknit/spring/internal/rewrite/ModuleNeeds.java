@@ -23,10 +23,6 @@ final class ModuleNeeds {
     /** The version of the jar that contains the recipes. */
     static final String VERSION = version();
 
-    /** The differences that concern every breaker. */
-    static final Set<ReviewMark> OF_BREAKERS = Set.of(
-            ReviewMark.LATE_OUTCOME, ReviewMark.NESTED_CALLS, ReviewMark.CANCELLED_TRIALS, ReviewMark.SLOW_DEFAULT);
-
     /** The differences that are marked once for the module, because they depend on what happens at run time. */
     final Set<ReviewMark> marks = EnumSet.noneOf(ReviewMark.class);
 
@@ -35,6 +31,9 @@ final class ModuleNeeds {
     boolean weavesMain;
     boolean weavesTests;
     boolean hasMainSources;
+
+    /** Whether this is an application that is compiled with Spring MVC or WebFlux. */
+    boolean isWebApplication;
 
     /** Whether this is an application that is compiled with Spring Cloud's factory. */
     boolean hadCloudFactory;
@@ -66,6 +65,7 @@ final class ModuleNeeds {
         testArtifacts.addAll(other.testArtifacts);
         weavesMain |= other.weavesMain;
         weavesTests |= other.weavesTests;
+        isWebApplication |= other.isWebApplication;
         hadCloudFactory |= other.hadCloudFactory;
         withoutCloudBulkheads |= other.withoutCloudBulkheads;
         hadReactorOperators |= other.hadReactorOperators;

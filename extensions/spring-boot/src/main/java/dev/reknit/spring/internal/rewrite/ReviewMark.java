@@ -75,10 +75,6 @@ enum ReviewMark {
             "FallbackOverloads",
             "The fallback with the parameters now wins over one without them, even if its exception is less specific.",
             "Give all overloads the parameters."),
-    HTTP_STATUS(
-            "HttpStatus",
-            "An unhandled rejection by a breaker, bulkhead or rate limit was answered with 500, and now with 503 or 429.",
-            "Adapt clients and tests, or set reknit.web.rejections to false."),
     UNCHECKED_TIMEOUT(
             "UncheckedTimeout",
             "A fallback, handler or test for RuntimeException missed timeouts, and now gets them.",
@@ -108,22 +104,6 @@ enum ReviewMark {
             "Configuration",
             "A policy has only one name.",
             "Remove configuration, and add an instance of this name that has it as its baseConfig."),
-    LATE_OUTCOME(
-            "LateOutcome",
-            "A call that ended after its breaker had changed state counted in the new state, and no longer counts.",
-            "Adapt the tests and alerts that expect such a call to open the breaker again."),
-    NESTED_CALLS(
-            "NestedCalls",
-            "Nested calls on one breaker each counted, also across beans, and now count once.",
-            "To count each, give the inner method a breaker of another name."),
-    CANCELLED_TRIALS(
-            "CancelledTrials",
-            "A breaker whose trials kept being cancelled stayed half-open, and now closes.",
-            "To count them as failures, add a time limit that is shorter than the caller's."),
-    SLOW_DEFAULT(
-            "SlowDefault",
-            "A breaker without a slowCall key took calls of over 60 s for slow, and no longer does.",
-            "Set slowCallDurationThreshold to 60s if such calls must open it."),
     SLOW_CALL(
             "SlowCall",
             "A slow call counted when it ended, and now counts while it runs, so the breakers in this file may open earlier.",

@@ -12,8 +12,6 @@ import org.openrewrite.java.tree.TypeUtils;
 /** Finds what one source file will need after the migration. */
 final class SourceNeeds {
     private static final Pattern PUBLISHER = Pattern.compile("reactor\\.core\\.publisher\\.(Mono|Flux)");
-    private static final Pattern BREAKER =
-            Pattern.compile("io\\.github\\.resilience4j\\.circuitbreaker\\.(?!CallNotPermittedException)");
     private static final Pattern SUSPEND = Pattern.compile("\\bsuspend\\s+fun\\b");
 
     private final OldLibrary library;
@@ -76,9 +74,6 @@ final class SourceNeeds {
 
     /** Adds the marks for the types that a text names. */
     private void addMarks(String text) {
-        if (library == OldLibrary.RESILIENCE4J && BREAKER.matcher(text).find()) {
-            needs.marks.addAll(ModuleNeeds.OF_BREAKERS);
-        }
         if (library == OldLibrary.SPRING_RETRY && text.contains("org.springframework.retry.annotation.Recover")) {
             needs.marks.add(ReviewMark.UNRECOVERED);
         }
