@@ -235,8 +235,10 @@ public final class ReplacedStores {
         CopyInfo info = own != null && own.asOf().equals(Instant.MAX) ? own.info() : null;
         boolean continues = info != null && !SourceCopies.isBehind(info, Archive.detailsOf(backups, source), atSite);
         // A copy is kept too, because one that was restored without --continue may be in production by now.
-        boolean isCopy = !StoreLayout.copyId(target).isEmpty() && !new SourceCopies(backups, source).isOriginalIn(target);
-        String advice = isCopy ? "If it is only a test copy, add --discard, which writes nothing to the repository. " : "";
+        boolean isCopy =
+                !StoreLayout.copyId(target).isEmpty() && !new SourceCopies(backups, source).isOriginalIn(target);
+        String advice =
+                isCopy ? "If it is only a test copy, add --discard, which writes nothing to the repository. " : "";
         try {
             keep(
                     target,
@@ -244,8 +246,9 @@ public final class ReplacedStores {
                     advice,
                     writer -> writer.backUpReplaced(target, continues ? source : null, null));
         } catch (CannotException | StoreException | UncheckedIOException e) {
-            throw new CannotException("Nothing was restored, because the store in " + target
-                    + " cannot be backed up first. " + advice + e.getMessage() + (isCopy ? "" : " To replace it for good, add --discard."));
+            throw new CannotException(
+                    "Nothing was restored, because the store in " + target + " cannot be backed up first. " + advice
+                            + e.getMessage() + (isCopy ? "" : " To replace it for good, add --discard."));
         }
         return info;
     }
@@ -309,7 +312,8 @@ public final class ReplacedStores {
         }
     }
 
-    private void keep(Folder target, String subject, String advice, Function<BackupRepository, Backup> backup) throws IOException {
+    private void keep(Folder target, String subject, String advice, Function<BackupRepository, Backup> backup)
+            throws IOException {
         if (!keeps) {
             return;
         }
@@ -317,8 +321,8 @@ public final class ReplacedStores {
         try (BackupRepository writer = arguments.extend(place)) {
             long number = backup.apply(writer).number();
             kept.add(number);
-            report.accept(subject + " is kept as backup " + number + " in " + place + ". " + advice + "Restore it with --backup "
-                    + number + ", or delete it with reknit forget.");
+            report.accept(subject + " is kept as backup " + number + " in " + place + ". " + advice
+                    + "Restore it with --backup " + number + ", or delete it with reknit forget.");
         }
     }
 

@@ -49,6 +49,8 @@ class VerifyInSmallHeapTest {
         } finally {
             process.destroyForcibly();
         }
-        assertThat(Shelf.run("verify", folder).out()).contains("Nothing is wrong.").doesNotContain("skipped");
+        assertThat(Shelf.run("verify", folder).out())
+                .contains("Nothing is wrong.")
+                .doesNotContain("skipped");
     }
 }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class WorkProgressTest {
     private final StringWriter terminal = new StringWriter();
     private final AtomicLong seconds = new AtomicLong();
-    private final WorkProgress progress =
-            new WorkProgress(new PrintWriter(terminal), true, () -> TimeUnit.SECONDS.toNanos(seconds.getAndIncrement()));
+    private final WorkProgress progress = new WorkProgress(
+            new PrintWriter(terminal), true, () -> TimeUnit.SECONDS.toNanos(seconds.getAndIncrement()));
 
     private Stream<String> lines() {
         return terminal.toString().lines().skip(1).map(String::strip);

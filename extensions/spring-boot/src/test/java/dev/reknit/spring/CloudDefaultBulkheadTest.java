@@ -32,7 +32,9 @@ class CloudDefaultBulkheadTest {
                         "spring.cloud.circuitbreaker.resilience4j.disable-time-limiter=true",
                         setting)
                 .run(context -> assertThat(callAtOnce(
-                                context.getBean(ReknitCircuitBreakerFactory.class).create("crowded"), CAPACITY + 5))
+                                context.getBean(ReknitCircuitBreakerFactory.class)
+                                        .create("crowded"),
+                                CAPACITY + 5))
                         .filteredOn(each -> !each.equals("ok"))
                         .hasSize(rejected)
                         .allMatch(BulkheadException.class::isInstance));

@@ -164,7 +164,9 @@ class RecipeMarksTest {
                 .migrate(RESILIENCE4J);
 
         assertThat(changed).doesNotContainKey(SHOP);
-        assertThat(changed.getOrDefault("src/main/resources/application.properties", "").contains("reknit.web.rejections = false")).isEqualTo(isSet);
+        assertThat(changed.getOrDefault("src/main/resources/application.properties", "")
+                        .contains("reknit.web.rejections = false"))
+                .isEqualTo(isSet);
     }
 
     @Test

@@ -40,7 +40,8 @@ class RecipeValidationTest {
 
     @Test
     void methodWithoutAConstraint_isNotMarked() {
-        String after = new Project().java("", "main", SOURCE).migrate(RESILIENCE4J).get("src/main/java/Shop.java");
+        String after =
+                new Project().java("", "main", SOURCE).migrate(RESILIENCE4J).get("src/main/java/Shop.java");
 
         assertThat(Pattern.compile("(?s)@ReviewOtherAdvice(?=.*?(?:void|String|class) (\\w+))")
                         .matcher(after)

@@ -350,8 +350,8 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    private <T extends @Nullable Object> T inTransaction(Connection connection, Work<T> work, boolean again, long deadline)
-            throws SQLException, IOException {
+    private <T extends @Nullable Object> T inTransaction(
+            Connection connection, Work<T> work, boolean again, long deadline) throws SQLException, IOException {
         dialect().limitIdleTime(connection, true);
         connection.setAutoCommit(false);
         T result;

@@ -59,7 +59,8 @@ final class LockWaits {
         }
         return proxy(Connection.class, (self, method, arguments) -> {
             if (method.getName().equals("prepareStatement") && arguments.length == 1) {
-                return withoutFirstResult(connection.prepareStatement(setting(connection, deadline) + "; " + arguments[0]));
+                return withoutFirstResult(
+                        connection.prepareStatement(setting(connection, deadline) + "; " + arguments[0]));
             }
             return invoke(connection, method, arguments);
         });
@@ -98,7 +99,8 @@ final class LockWaits {
         return type.cast(Proxy.newProxyInstance(LockWaits.class.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    private static @Nullable Object invoke(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+    private static @Nullable Object invoke(Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException wrapped) {

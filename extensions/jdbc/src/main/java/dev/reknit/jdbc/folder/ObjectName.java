@@ -71,7 +71,8 @@ public record ObjectName(String store, Member object) {
                     "select id, name from reknit_lease where name like ? escape '!' order by name",
                     row -> Map.entry(row.getLong(1), row.getString(2)),
                     pattern(store));
-            LongSummaryStatistics ids = leases.stream().mapToLong(Map.Entry::getKey).summaryStatistics();
+            LongSummaryStatistics ids =
+                    leases.stream().mapToLong(Map.Entry::getKey).summaryStatistics();
             Set<Long> saved = new HashSet<>(Sql.list(
                     connection,
                     "select distinct folder from reknit_file where folder between ? and ?",

@@ -82,7 +82,9 @@ class SharedVerifyTest {
         assertThat(reknit(0, "verify", store).lines()).containsExactly("30 objects", "Nothing is wrong.");
 
         assertThat(statistic(sessions) - before).isBetween(1L, 10L);
-        assertThat(reknit(0, "verify", store, "--json").lines()).hasSize(30).allMatch(each -> each.contains("\"damaged\":false"));
+        assertThat(reknit(0, "verify", store, "--json").lines())
+                .hasSize(30)
+                .allMatch(each -> each.contains("\"damaged\":false"));
     }
 
     @Test
@@ -110,7 +112,8 @@ class SharedVerifyTest {
                 .redirectErrorStream(true)
                 .start();
         try {
-            assertThat(new String(process.getInputStream().readAllBytes(), UTF_8)).contains("2 objects", "Nothing is wrong.");
+            assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
+                    .contains("2 objects", "Nothing is wrong.");
             assertThat(process.waitFor()).isZero();
         } finally {
             process.destroyForcibly();

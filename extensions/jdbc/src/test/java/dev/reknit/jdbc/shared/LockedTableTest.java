@@ -181,7 +181,8 @@ class LockedTableTest {
                     acknowledged += database.once(ATTEMPT_MILLIS).execute(work);
                     assertThat(sessions("wait_event = 'SyncRep'")).isZero();
                 } catch (IOException unanswered) {
-                    assertThat(Sql.number(observer, "select sum(n) from counter")).isEqualTo(acknowledged);
+                    assertThat(Sql.number(observer, "select sum(n) from counter"))
+                            .isEqualTo(acknowledged);
                 }
             }
         } finally {

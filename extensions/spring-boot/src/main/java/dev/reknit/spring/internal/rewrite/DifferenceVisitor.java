@@ -117,7 +117,9 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         JavaType.Method type = method.getMethodType();
         if (type != null) {
             MethodDifferences.of(type, library, survey).forEach(this::mark);
-            markIf(!library.policies(type.getAnnotations()).isEmpty() && OtherAdvice.appliesTo(method), ReviewMark.OTHER_ADVICE);
+            markIf(
+                    !library.policies(type.getAnnotations()).isEmpty() && OtherAdvice.appliesTo(method),
+                    ReviewMark.OTHER_ADVICE);
         }
         return marked(super.visitMethodDeclaration(method, context));
     }

@@ -52,14 +52,15 @@ public final class MigrateBuild extends MigrationStep {
             Path usual = module.resolve(RESOURCES + file);
             boolean wouldHide = file.equals(OF_SPRING)
                     && !survey.hasFile(usual)
-                    && survey.modules().keySet().stream().anyMatch(each -> survey.hasFile(each.resolve(RESOURCES + file)));
+                    && survey.modules().keySet().stream()
+                            .anyMatch(each -> survey.hasFile(each.resolve(RESOURCES + file)));
             return wouldHide ? module.resolve(RESOURCES + "config/" + file) : usual;
         }
 
         /** Returns whether the application has chosen a value, which this one would override. */
         boolean isSetIn(Path module, BuildSurvey survey) {
             return Stream.of(OF_SPRING, "application.yml", "application.yaml")
-                            .anyMatch(each -> survey.sets(module.resolve(RESOURCES + each), key));
+                    .anyMatch(each -> survey.sets(module.resolve(RESOURCES + each), key));
         }
 
         /** It comes first, because the end of the file may belong to a profile. */

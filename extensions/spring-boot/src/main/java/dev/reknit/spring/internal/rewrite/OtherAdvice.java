@@ -19,9 +19,13 @@ final class OtherAdvice {
     private OtherAdvice() {}
 
     static boolean appliesToAnyMethodOf(J.ClassDeclaration type) {
-        return type.getLeadingAnnotations().stream().map(each -> OldLibrary.name(each.getType())).anyMatch(UNCONDITIONAL.asMatchPredicate())
- || type.getBody().getStatements().stream()
-                .anyMatch(each -> each instanceof J.MethodDeclaration method && !method.isConstructor() && appliesTo(method));
+        return type.getLeadingAnnotations().stream()
+                        .map(each -> OldLibrary.name(each.getType()))
+                        .anyMatch(UNCONDITIONAL.asMatchPredicate())
+                || type.getBody().getStatements().stream()
+                        .anyMatch(each -> each instanceof J.MethodDeclaration method
+                                && !method.isConstructor()
+                                && appliesTo(method));
     }
 
     static boolean appliesTo(J.MethodDeclaration method) {
