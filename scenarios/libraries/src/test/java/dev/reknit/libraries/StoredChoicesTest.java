@@ -95,7 +95,7 @@ class StoredChoicesTest {
     void untypedValues_logEffects_afterTheCallsOfTheReleaseAreReplayed() throws Exception {
         EarlierStoresTest.unpack("cbcd321e-accounts", folder);
 
-        List<String> output = project(ACCOUNTS).runDespiteErrors(MAIN, "bob");
+        List<String> output = project(ACCOUNTS).unverified().runDespiteErrors(MAIN, "bob");
 
         assertThat(output.get(0)).isEqualTo("[100, 100]");
         StringBuilder stored = new StringBuilder();
@@ -107,7 +107,7 @@ class StoredChoicesTest {
         assertThat(output.get(1)).contains("java.lang.Exception", "journal = CALLS");
         String edited = ACCOUNTS.replace("100", "10")
                 .replace(" class Failures", "(journal = JournalMode.CALLS) class Failures");
-        assertThat(project(edited).runDespiteErrors(MAIN, "cy")).containsExactly("[100, 100, 10]", "2");
+        assertThat(project(edited).unverified().runDespiteErrors(MAIN, "cy")).containsExactly("[100, 100, 10]", "2");
     }
 
     @ParameterizedTest
@@ -129,6 +129,6 @@ class StoredChoicesTest {
     }
 
     private Project project(String source) throws IOException {
-        return new Project(Way.BUILD, folder).module(source).unverified();
+        return new Project(Way.BUILD, folder).module(source);
     }
 }

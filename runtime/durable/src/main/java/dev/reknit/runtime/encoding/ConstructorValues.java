@@ -72,9 +72,12 @@ public final class ConstructorValues {
     /** Adds the index of the whole comparator. Earlier releases ignore that field, so they can share the store. */
     static final Serializer WHOLE = new Named(Shape.parse(FIELDS + "\n=whole I"));
 
-    /** Adds to the name of a constant the whole name of a field, which applies if the constant is gone. */
-    private static final Serializer WITH_FALLBACK = new Named(Shape.parse(
-            FIELDS + "\n=fallbackOwner Ljava/lang/String;\n=fallbackField Ljava/lang/String;\n=fallbackIndex I"));
+    /** Adds to the name of a constant the whole name of a field, which applies if the constant is gone. The added
+     * values are strings, since earlier releases scan them as elements of the collection if its field was removed. */
+    private static final Serializer WITH_FALLBACK = new Named(
+            Shape.parse(
+                    FIELDS
+                            + "\n=fallbackOwner Ljava/lang/String;\n=fallbackField Ljava/lang/String;\n=fallbackIndex Ljava/lang/String;"));
 
     private static final Initializers INITIALIZERS = new Initializers(INITIAL);
 
@@ -223,7 +226,9 @@ public final class ConstructorValues {
             to.putTag(Tag.VALUE);
             to.putClass(WITH_FALLBACK);
             write(constant, to);
-            write(name, to);
+            to.putText(name.owner);
+            to.putText(name.field);
+            to.putText(Integer.toString(name.index));
             to.references(references);
             return true;
         }
@@ -268,8 +273,12 @@ public final class ConstructorValues {
 
     /** Reads a name that was stored with a descriptor. */
     @Internal
-    public static Name read(Descriptor type, ByteInput in) {
+    public static Name read(Descriptor type, ByteInput in, StateTypes types) {
         Name name = new Name(in.text(), in.text(), in.signedInt());
+        if (type.equals(WITH_FALLBACK.descriptor())) {
+            Name fallback = new Name(in.text(), in.text(), Integer.parseInt(in.text()));
+            return ComparatorConstants.resolve(name, types) == null ? fallback : name;
+        }
         return type.equals(WHOLE.descriptor()) ? new Name(name.owner, name.field, in.signedInt()) : name;
     }
 
@@ -481,7 +490,10 @@ public final class ConstructorValues {
     public static Map<Name, Object> of(Object root, StateTypes types) {
         Map<Name, Object> values = new HashMap<>();
         for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
-            for (Field field : Saveable.class.isAssignableFrom(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
+            for (Field field : Saveable.class.isAssignableFrom(level)
+                            && !NAMED_FIELDS.get(level).isEmpty()
+                    ? Instances.fieldsOf(level)
+                    : List.<Field>of()) {
                 if (NAMED_FIELDS.get(level).contains(field.getName())) {
                     Map<Integer, Object> indexed = indexed(Instances.get(field, root), types);
                     // The index at the time of the assignment comes first, since the constructor may have added more.
@@ -609,11 +621,7 @@ public final class ConstructorValues {
 
         @Override
         public Object make(StateReader from) {
-            Name name = read(descriptor(), from);
-            if (this == WITH_FALLBACK) {
-                Name fallback = read(descriptor(), from);
-                name = ComparatorConstants.resolve(name, from.graph().types()) == null ? fallback : name;
-            }
+            Name name = read(descriptor(), from, from.graph().types());
             int reversals = this != SERIALIZER && name.index > 0 ? name.index % 2 : 0;
             Object value = resolve(
                     new Name(name.owner, name.field, name.index - reversals),

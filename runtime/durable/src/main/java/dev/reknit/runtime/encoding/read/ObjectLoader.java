@@ -281,7 +281,8 @@ public final class ObjectLoader implements ReadContext {
     }
 
     private boolean canResolve(StoredClass type, ByteInput in) {
-        return ConstructorValues.resolve(ConstructorValues.read(type.descriptor, in), types, constructed) != null;
+        return ConstructorValues.resolve(ConstructorValues.read(type.descriptor, in, types), types, constructed)
+                != null;
     }
 
     @Override

@@ -152,10 +152,17 @@ public final class WholeComparators {
     /** Returns whether a collection has a comparator that one other field names, and that a constant holds. */
     public static boolean isOutsideItsField(@Nullable Object order, Object collection, StateTypes types) {
         Names names = order == null ? null : NAMES.get(order);
-        return order != null
-                && names != null
-                && names.collectionFields.size() == 1
-                && constantInstead(order, names.collectionFields.get(0), collection, types) != null;
+        if (order == null || names == null || (!types.owners().isExclusive() && wasData(order))) {
+            return false;
+        }
+        List<Name> fields = names.origins.stream()
+                .filter(each -> each.name().index() % 2 == 0)
+                .filter(each -> each.hasInitializer() || types.mayHaveConstructed(each.name(), names))
+                .map(Origin::name)
+                .toList();
+        Origin chosen = names.chosen;
+        return fields.size() == 1
+                && constantInstead(order, chosen == null ? fields.get(0) : chosen.name(), collection, types) != null;
     }
 
     /** Replaces comparators by tokens of their identity, which do not keep alive what a lambda has captured. */
