@@ -43,9 +43,13 @@ final class Programs implements AutoCloseable {
 
     String nextLine(Process process) throws IOException {
         String line = process.inputReader().readLine();
-        assertThat(line)
-                .as("%s", Files.readString(stderr(started.indexOf(process)), StandardCharsets.ISO_8859_1))
-                .isNotNull();
+        StringBuilder errors = new StringBuilder();
+        for (int i = 0; line == null && i < started.size(); i++) {
+            errors.append("
+Program " + i + ":
+").append(Files.readString(stderr(i), StandardCharsets.ISO_8859_1));
+        }
+        assertThat(line).as("%s", errors).isNotNull();
         return line;
     }
 
