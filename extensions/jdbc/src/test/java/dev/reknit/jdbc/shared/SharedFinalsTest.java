@@ -129,20 +129,21 @@ public class SharedFinalsTest {
     }
 
     @Test
-    void afterAReload_onlyAChangeToAReplacedPartIsReportedAsLost() {
+    void afterAReload_onlyAChangeToAPartThatItHasDroppedIsReportedAsLost() {
         Numbered here = invoice(one);
         here.add("removed");
         here.add("replaced");
         Runnable editRemoved = here.editor();
         here.removeFirst();
         Runnable editReplaced = here.editor();
+        invoice(other).removeFirst();
         invoice(other).add("a");
         Checkpoints.checkpoint(invoice(other));
         here.add("b");
 
         try (Environment.Binding bound = one.environment.bind()) {
             editRemoved.run();
-            assertEverywhere("1 [I-1] 1 4/1 [replaced1, a1, b1]");
+            assertEverywhere("1 [I-1] 1 4/1 [a1, b1]");
             editReplaced.run();
         }
         assertThat(one.events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).hasSize(1);
