@@ -138,7 +138,6 @@ class PortableProgramsTest {
                 STORE + "members=" + members,
                 STORE + "member=" + name,
                 STORE + "timeout=120s",
-                STORE + "electionTimeout=5s",
                 "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=error",
                 Notes.class.getName(),
                 "replicated");

@@ -45,9 +45,7 @@ final class Programs implements AutoCloseable {
         String line = process.inputReader().readLine();
         StringBuilder errors = new StringBuilder();
         for (int i = 0; line == null && i < started.size(); i++) {
-            errors.append("
-Program " + i + ":
-").append(Files.readString(stderr(i), StandardCharsets.ISO_8859_1));
+            errors.append("\nProgram " + i + ":\n").append(Files.readString(stderr(i), StandardCharsets.ISO_8859_1));
         }
         assertThat(line).as("%s", errors).isNotNull();
         return line;
