@@ -29,9 +29,23 @@ public final class Imports {
         throw new IllegalStateException("unavailable, password=" + Shop.SECRET);
     }
 
+    @Workflow
+    void login() {
+        throw new TokenException();
+    }
+
+    static final class TokenException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        TokenException() {
+            super("expired");
+        }
+    }
+
     public static void main(String[] arguments) throws IOException {
         Imports imports = new Imports();
         Workflows.serve(imports);
+        Workflows.start(() -> imports.login());
         System.out.println(Workflows.start(() -> imports.batch("b")).key());
         System.in.read();
     }

@@ -222,13 +222,7 @@ public final class RunsCommand implements Callable<Integer> {
                 case LIST, SHOW -> {
                     return print(runs);
                 }
-                case RETRY -> {
-                    if (force) {
-                        runs.forceRetry(workflow, run);
-                    } else {
-                        runs.retry(workflow, run);
-                    }
-                }
+                case RETRY -> retry(runs, workflow, run);
                 case CANCEL -> runs.cancel(workflow, run);
                 case ABANDON -> runs.abandon(workflow, run);
                 case DELETE -> runs.delete(workflow, run);
@@ -243,6 +237,21 @@ public final class RunsCommand implements Callable<Integer> {
                 .println(
                         json ? Json.of(Map.of("recorded", word(action))) : "Recorded: " + word(action) + " " + subject);
         return 0;
+    }
+
+    private void retry(WorkflowsMXBean runs, String workflow, String run) {
+        String obstacle = runs.whyChildIsNotRetried(workflow, run, force);
+        if (force) {
+            runs.forceRetry(workflow, run);
+        } else {
+            runs.retry(workflow, run);
+        }
+        if (!obstacle.isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("This retry only replays the run, because " + Texts.plain(obstacle)
+                            + ". The run stops again unless its body now catches the child's exception.");
+        }
     }
 
     private int changeAll(WorkflowsMXBean runs) {
@@ -427,7 +436,9 @@ public final class RunsCommand implements Callable<Integer> {
     }
 
     private static String detail(Summary summary) {
-        return Texts.plain(Secrets.maskWhole(RunTexts.detail(summary, RunsCommand::time)));
+        // Masks only the message, because "TokenException: expired" would look like the assignment of a secret.
+        String message = summary.message();
+        return Texts.plain(RunTexts.detail(summary, RunsCommand::time).replace(message, Secrets.maskWhole(message)));
     }
 
     private static String count(int value) {

@@ -82,7 +82,7 @@ final class ConsoleRuns {
                 report.records().stream().anyMatch(each -> each.entry().position() < 0);
         List<String> actions = new ArrayList<>();
         if ((state == RunState.BLOCKED && !Operations.needsForce(report))
-                || (state == RunState.FAILED && !compensated && !Operations.needsForce(report))
+                || (state == RunState.FAILED && !compensated)
                 || (state == RunState.WAITING && summary.activity() == RunReader.Activity.RETRYING)) {
             actions.add("retry");
         }

@@ -4,6 +4,8 @@ import static dev.reknit.workflow.Family.HOUR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.testing.WorkflowHistories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +21,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class ChildRetrySuite extends BatchFixture {
     private ChildRun<Integer> convert(String file) {
         return Workflows.startChild(() -> batches.convert(file));
+    }
+
+    /** Retries a parent that stops again, and returns the reason that both the command line and the log give. */
+    private String retryInVain(WorkflowRun run) {
+        RunState before = run.state();
+        String reason = new Operations(store).whyChildIsNotRetried(run.name(), run.key(), false);
+        run.retry();
+        settle();
+        assertThat(run.state()).isEqualTo(before);
+        assertThat(events.withCode(WorkflowCode.WORKFLOW_CHILD_NOT_RETRIED))
+                .singleElement()
+                .asString()
+                .contains(reason.substring(reason.lastIndexOf('"') + 1));
+        return reason;
     }
 
     private static int pagesOrZero(ChildRun<Integer> child) {
@@ -45,6 +61,20 @@ public abstract class ChildRetrySuite extends BatchFixture {
         WorkflowHistories.replay(files.resolve("history"));
         assertThat(batches.calls).containsExactlyInAnyOrder("write bb", "write ccc", "save 3", "save 6");
         assertThat(batches.keys.get("write bb")).hasSize(1);
+    }
+
+    @Test
+    public void blockedParentWithAnUndoMethod_retriesItsChild() {
+        WorkflowRun run = afterOutage(
+                true,
+                () -> {
+                    family.hold("seat");
+                    return convert("a").await();
+                },
+                "write a");
+        run.retry();
+        assertThat(run.await(HOUR)).isEqualTo(1);
+        assertThat(family.calls).containsExactly("hold seat");
     }
 
     @Test
@@ -127,13 +157,7 @@ public abstract class ChildRetrySuite extends BatchFixture {
                     }
                 },
                 "write a");
-        assertThatThrownBy(run::retry).hasMessageContainingAll("child convert", "has called call", "--force");
-        assertThat(Workflows.runs().named(run.name()).inState(run.state()).retry())
-                .isZero();
-        if (blocks) {
-            retry(run.name()); // The command line of an earlier release asks for no confirmation.
-            settle();
-        }
+        assertThat(retryInVain(run)).contains("child convert", "has called call", "--force");
         assertThat(batches.calls).isEmpty();
 
         run.forceRetry();
@@ -199,7 +223,7 @@ public abstract class ChildRetrySuite extends BatchFixture {
     public void compensatedChild_isNamedAndNeverResumed() {
         WorkflowRun run = afterOutage(
                 false, () -> Workflows.startChild(() -> family.quote("s", -1)).await());
-        assertThatThrownBy(run::retry).hasMessageContainingAll("child quote", "compensated");
+        assertThat(retryInVain(run)).contains("child quote", "compensated");
         run.forceRetry();
         assertThatThrownBy(() -> run.await(HOUR)).isInstanceOf(Family.SoldOut.class);
         assertThat(family.calls).containsExactly("hold s", "release s");
@@ -211,7 +235,7 @@ public abstract class ChildRetrySuite extends BatchFixture {
                 false, () -> Workflows.startChild(() -> batches.named("a")).await(), "write a");
         time.advance(Duration.ofDays(1));
         assertThat(start(() -> batches.failing("next day")).state()).isEqualTo(RunState.DONE);
-        assertThatThrownBy(run::retry).hasMessageContainingAll("child named \"a\"", "expired");
+        assertThat(retryInVain(run)).contains("child named \"a\"", "expired");
     }
 
     @Test
@@ -235,10 +259,24 @@ public abstract class ChildRetrySuite extends BatchFixture {
                     return child.await();
                 },
                 "notify");
-        time.advance(Duration.ofDays(3));
         run.retry();
         assertThat(run.await(HOUR)).isEqualTo(1);
         assertThat(batches.calls).containsExactly("notify");
+    }
+
+    @Test
+    public void failedParentThatNeverAwaitsItsChild_freesItsKeyAfterKeep() {
+        afterOutage(
+                false,
+                () -> {
+                    convert("a");
+                    Workflows.sleep(HOUR);
+                    batches.call("notify");
+                    return "done";
+                },
+                "notify");
+        time.advance(Duration.ofDays(2));
+        assertThat(start(() -> batches.failing("k")).await(Duration.ofHours(2))).isEqualTo("done");
     }
 
     @Test

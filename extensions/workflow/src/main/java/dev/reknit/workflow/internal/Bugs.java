@@ -122,8 +122,7 @@ final class Bugs {
     /** Names the step or child that has thrown an exception or one of its causes; empty if none has. */
     String origin(@Nullable Throwable failure) {
         StoredRecord step = delivered.get(fromStep(failure));
-        ChildFailure child = execution.childRetries.describe(failure);
-        return step != null ? step.name() : child != null ? child.text() : "";
+        return step != null ? step.name() : execution.childRetries.textOfEnd(failure);
     }
 
     private @Nullable Throwable fromStep(@Nullable Throwable failure) {

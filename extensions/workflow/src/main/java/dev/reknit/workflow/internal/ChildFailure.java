@@ -51,6 +51,14 @@ record ChildFailure(String workflow, String key, String handlerSteps) {
         return ChildRuns.PREFIX + workflow;
     }
 
+    /** Like {@link #obstacle}, but the steps of the parent's handler count too unless the retry is forced. */
+    String whyNotRetried(RunStore store, StoredRun parent, boolean forced) {
+        String obstacle = obstacle(store, parent);
+        return !obstacle.isEmpty() || forced || handlerSteps.isEmpty()
+                ? obstacle
+                : text() + "; a retry of the child does not reverse that, and needs --force or forceRetry";
+    }
+
     /** Returns why a retry of the parent cannot resume this child; empty if it can. */
     String obstacle(RunStore store, StoredRun parent) {
         StoredRun child = store.find(workflow, key);

@@ -46,7 +46,22 @@ final class ChildRetries {
     @Nullable
     ChildFailure describe(@Nullable Throwable failure) {
         Child<?> child = origin(failure);
-        return child == null ? null : new ChildFailure(child.workflow.name(), child.key, handlerSteps(child));
+        return child == null ? null : describe(child);
+    }
+
+    private ChildFailure describe(Child<?> child) {
+        return new ChildFailure(child.workflow.name(), child.key, String.join(", ", Replay.stepsIn(handler(child))));
+    }
+
+    /**
+     * Returns the text by which the last record of a failed run names the child to retry. It is empty if the handler has
+     * ended with a failed step or a timeout, because a retry repeats that instead.
+     */
+    String textOfEnd(@Nullable Throwable failure) {
+        Child<?> child = origin(failure);
+        return child == null || Operations.finalFailure(handler(child)) >= 0
+                ? ""
+                : describe(child).text();
     }
 
     private @Nullable Child<?> origin(@Nullable Throwable failure) {
@@ -57,8 +72,9 @@ final class ChildRetries {
                 .orElse(null);
     }
 
-    private String handlerSteps(Child<?> child) {
-        return String.join(", ", Replay.stepsIn(execution.history().since(child.thrownAt)));
+    /** Returns the records that have followed the exception of a child. */
+    private List<StoredRecord> handler(Child<?> child) {
+        return execution.history().since(child.thrownAt);
     }
 
     /** Halts the first execution of a retry, if a child that can be resumed has ended the body with an exception. */
@@ -67,12 +83,20 @@ final class ChildRetries {
         if (failed == null || !execution.isRetried() || !execution.history().isAtStoredEnd()) {
             return;
         }
-        String request = PatchMarks.removeFrom(execution.run.reason());
-        if (!handlerSteps(failed).isEmpty() && !request.equals(Operations.FORCED_RETRY)) {
-            return;
-        }
+        StoredRun run = execution.run;
+        String request = PatchMarks.removeFrom(run.reason());
         execution.checkLive();
         try {
+            if (!execution.bugs.includes(failure) && execution.needsCompensation()) {
+                return; // The code has changed, so that this failure now compensates the run.
+            }
+            String obstacle = execution.stored(() -> describe(failed)
+                    .whyNotRetried(execution.engine.store, run, request.equals(Operations.FORCED_RETRY)));
+            if (!obstacle.isEmpty()) {
+                execution.engine.environment.publish(
+                        WorkflowCode.WORKFLOW_CHILD_NOT_RETRIED.with(run.name(), run.key(), obstacle));
+                return;
+            }
             Map<Integer, Integer> attempts = execution.stored(() -> nextAttempts(failed));
             if (attempts.isEmpty()) {
                 return;
@@ -124,7 +148,7 @@ final class ChildRetries {
     }
 
     private StoredRecord record(Child<?> failed, Map<Integer, Integer> attempts) {
-        int firstSetAside = execution.history().since(failed.thrownAt).stream()
+        int firstSetAside = handler(failed).stream()
                 .filter(each -> each.kind() != Kind.CLOCK)
                 .min(Comparator.comparingInt(StoredRecord::index))
                 .map(StoredRecord::position)

@@ -170,6 +170,10 @@ final class ChildRuns {
         return true;
     }
 
+    boolean hasUnreceivedOutcome() {
+        return !unfinished.isEmpty();
+    }
+
     boolean hasStarted() {
         return !byPosition.isEmpty();
     }

@@ -313,7 +313,7 @@ final class Execution {
             finish(RunState.DONE, "", null, encodeResult(outcome.value()));
             return outcome;
         }
-        if (!undos.isEmpty() || children.needCancellation()) {
+        if (needsCompensation()) {
             recordClock();
             undoing = true;
             if (replay(0, "the compensation", null) == null) {
@@ -329,6 +329,10 @@ final class Execution {
             engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
         }
         return outcome;
+    }
+
+    boolean needsCompensation() {
+        return !undos.isEmpty() || children.needCancellation();
     }
 
     private byte[] encodeResult(@Nullable Object value) {
@@ -364,7 +368,9 @@ final class Execution {
         StoredRecord last = record(0, Kind.END, bugs.origin(failure), 0, failure, payload);
         ParentLink parent = ParentLink.in(history.records());
         boolean allowsRetry = state == RunState.FAILED && !undoing && parent == null;
-        long keep = allowsRetry ? Math.max(run.keep(), served.keepFailed) : run.keep();
+        // A program that never awaits its child may rely on reusing the key after keep.
+        boolean freesKey = workflow.hasKey() && children.hasUnreceivedOutcome() && ChildFailure.in(last) == null;
+        long keep = allowsRetry && !freesKey ? Math.max(run.keep(), served.keepFailed) : run.keep();
         announce(last.index(), false);
         SimulatedRuns simulated = engine.simulated;
         if (simulated != null) {

@@ -157,25 +157,14 @@ public final class Operations implements WorkflowsMXBean {
 
     /** Returns why a retry of a run could continue past a compensation; empty if it cannot. */
     private String riskOfRetry(StoredRun run) {
-        return isStopped(run.state()) ? riskOfRetry(store.index().records(run)) : "";
-    }
-
-    private static boolean isStopped(RunState state) {
-        return state == RunState.BLOCKED || state == RunState.FAILED;
-    }
-
-    private static String riskOfRetry(List<StoredRecord> history) {
-        ChildFailure child = ChildFailure.in(history);
-        if (child != null
-                && history.get(history.size() - 1).kind() == Kind.END
-                && !obstacle(history).isEmpty()) {
-            return ""; // No confirmation would help.
+        if (run.state() != RunState.BLOCKED) {
+            return "";
         }
-        String later = child != null ? child.handlerSteps() : String.join(", ", stepsOfHandler(history));
+        List<String> later = stepsOfHandler(store.index().records(run));
         return later.isEmpty()
                 ? ""
-                : "After the " + (child != null ? "failure of " + child.label() : "failed step")
-                        + ", its body has called " + later + ", which a retry does not reverse";
+                : "After the failed step, its body has called " + String.join(", ", later)
+                        + ", which a retry does not reverse";
     }
 
     /** Returns the text of the value that a run has last published; null if there is none. */
@@ -197,8 +186,8 @@ public final class Operations implements WorkflowsMXBean {
 
     /** Returns whether only {@link #forceRetry} resumes a run. */
     public static boolean needsForce(Report report) {
-        return isStopped(report.summary().run().state())
-                && !riskOfRetry(report.records().stream()
+        return report.summary().run().state() == RunState.BLOCKED
+                && !stepsOfHandler(report.records().stream()
                                 .map(Detail::entry)
                                 .map(Operations::withoutPayload)
                                 .toList())
@@ -218,48 +207,46 @@ public final class Operations implements WorkflowsMXBean {
                 : Bugs.stepsAfter(last.position(), history);
     }
 
-    void retry(StoredRun run, boolean force) {
-        if (!isStopped(run.state()) && run.shownState() != RunState.WAITING) {
-            throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
-        }
-        boolean failed = run.state() == RunState.FAILED;
-        List<StoredRecord> history =
-                isStopped(run.state()) || force ? store.index().records(run) : List.of();
-        if (failed && !obstacle(history).isEmpty()) {
-            throw refusal(run, obstacle(history));
-        }
-        ChildFailure child = ChildFailure.in(history);
-        String ofChild = child == null || force ? "" : child.obstacle(store, run);
-        if (!ofChild.isEmpty()) {
-            throw refusal(
-                    run,
-                    "A retry would repeat nothing, because " + ofChild + ". Start a new run, or let the body catch the"
-                            + " child's exception, and replay it with --force or forceRetry.");
-        }
-        String risk = force ? "" : riskOfRetry(history);
-        if (!risk.isEmpty()) {
-            throw refusal(
-                    run,
-                    risk + (failed ? ". Delete" : ". Abandon") + " the run, or confirm with --force or forceRetry.");
-        }
-        int records = failed ? recordsBeforeFailure(history) : ALL_RECORDS;
-        reset(run, RunState.WAITING, store.now(), force && child != null ? FORCED_RETRY : RETRY, records);
+    @Override
+    public String whyChildIsNotRetried(String name, String key, boolean force) {
+        StoredRun run = existing(name, key);
+        ChildFailure child = ChildFailure.in(store.index().records(run));
+        return child == null ? "" : child.whyNotRetried(store, run, force);
     }
 
-    /** Returns why not even a forced retry resumes the failed run with a history; empty if one does. */
-    private static String obstacle(List<StoredRecord> history) {
+    /** Accepts a parent whose child cannot be resumed, because only a replay shows whether its code now handles that. */
+    void retry(StoredRun run, boolean force) {
+        String risk = force ? "" : riskOfRetry(run);
+        if (!risk.isEmpty()) {
+            throw refusal(run, risk + ". Abandon the run, or confirm with --force or forceRetry.");
+        }
+        int records = switch (run.shownState()) {
+            case WAITING, BLOCKED -> ALL_RECORDS;
+            case FAILED -> recordsBeforeFailure(resumableHistory(run));
+            default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
+        };
+        boolean forcesChild = force && ChildFailure.in(store.index().records(run)) != null;
+        reset(run, RunState.WAITING, store.now(), forcesChild ? FORCED_RETRY : RETRY, records);
+    }
+
+    /** Returns the history of a failed run, or throws if not even a forced retry resumes that run. */
+    private List<StoredRecord> resumableHistory(StoredRun run) {
+        List<StoredRecord> history = store.index().records(run);
         ParentLink parent = ParentLink.in(history);
         if (parent != null) {
-            return "It is a child, and its parent may have acted on its failure. Retry the parent, " + parent.workflow()
-                    + " \"" + parent.key() + "\", or start a new run.";
+            throw refusal(
+                    run,
+                    "It is a child, and its parent may have acted on its failure. Retry the parent, "
+                            + parent.workflow() + " \"" + parent.key() + "\", or start a new run.");
         }
-        if (!isCompensated(history)) {
-            return "";
+        if (isCompensated(history)) {
+            ChildFailure child = ChildFailure.in(history);
+            String or = child == null ? "" : " or its other children cancelled after the failure of " + child.label();
+            throw refusal(
+                    run,
+                    "Its steps were compensated" + or + ", so it cannot continue. Delete it, and start a new run.");
         }
-        ChildFailure child = ChildFailure.in(history);
-        return "Its steps were compensated"
-                + (child == null ? "" : " or its other children cancelled after the failure of " + child.label())
-                + ", so it cannot continue. Delete it, and start a new run.";
+        return history;
     }
 
     static boolean isCompensated(List<StoredRecord> history) {
@@ -274,16 +261,8 @@ public final class Operations implements WorkflowsMXBean {
         List<StoredRecord> body = history.stream()
                 .takeWhile(each -> each.kind() != Kind.UNDO && each.kind() != Kind.END)
                 .toList();
-        int last = body.size() - 1;
-        while (last > 0
-                && (body.get(last).kind() == Kind.CLOCK
-                        || body.get(last).kind() == Kind.BLOCK
-                        || Published.is(body.get(last)))) {
-            last--;
-        }
-        if (last <= 0
-                || ChildFailure.in(history) != null
-                || (body.get(last).kind() != Kind.FAILURE && body.get(last).kind() != Kind.TIMEOUT)) {
+        int last = finalFailure(body);
+        if (last < 0 || ChildFailure.in(history) != null) {
             return body.size();
         }
         // Records before an earlier retry may have the same position, and must stay.
@@ -292,6 +271,17 @@ public final class Operations implements WorkflowsMXBean {
             first = body.get(i).position() == body.get(last).position() ? i : first;
         }
         return first;
+    }
+
+    /** Returns the index of the failed step or timeout with which some records end; -1 if they end otherwise. */
+    static int finalFailure(List<StoredRecord> records) {
+        for (int i = records.size() - 1; i >= 0; i--) {
+            Kind kind = records.get(i).kind();
+            if (kind != Kind.CLOCK && kind != Kind.BLOCK && !Published.is(records.get(i))) {
+                return kind == Kind.FAILURE || kind == Kind.TIMEOUT ? i : -1;
+            }
+        }
+        return -1;
     }
 
     @Override

@@ -62,6 +62,11 @@ public enum WorkflowCode implements Condition {
             "bulk retry skips a run that may have been compensated",
             "workflow key reason",
             "abandon it, or force its retry"),
+    WORKFLOW_CHILD_NOT_RETRIED(
+            Severity.WARN,
+            "retry of a parent has not resumed its child",
+            "workflow key reason",
+            "let the body catch the child's exception, or start a new run"),
     WORKFLOW_REPLAYED_OFTEN(
             Severity.WARN,
             "run approaches the limit of resumptions",

@@ -21,6 +21,11 @@ public interface WorkflowsMXBean extends RunReader {
         return List.of();
     }
 
+    /** Returns why a retry of a run would not resume the child that has stopped it; otherwise an empty string. */
+    default String whyChildIsNotRetried(String name, String key, boolean force) {
+        return "";
+    }
+
     /** Ends a run after compensating its steps. */
     void cancel(String name, String key);
 

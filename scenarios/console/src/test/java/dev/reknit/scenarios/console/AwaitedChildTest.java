@@ -34,6 +34,10 @@ class AwaitedChildTest {
                             .contains("Awaited child: Imports.load \"prices.csv\", version 1, blocked")
                             .contains("Published: Status[clientSecret=***")
                             .doesNotContain("ignored.csv"));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .untilAsserted(
+                            () -> assertThat(reknit("runs", store, "list")).contains("TokenException: expired"));
         }
         assertThat(Stream.of("list", "show Imports.batch b", "show Imports.load prices.csv")
                         .flatMap(each -> Stream.of(each, each + " --json")))
