@@ -155,6 +155,11 @@ public record StateHash(long value, Map<String, Integer> classes) {
                     // Processes may know one comparator by different names. Their hashes are then not comparable.
                     classes.put(object.type(), comparatorNames.hashCode());
                 }
+                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE)
+                        && object.fields().containsKey("fallbackOwner")) {
+                    // A collection that a call has put into a field gets the name of that field only by a recovery.
+                    classes.merge(object.type() + ".fallback", 1, Integer::sum);
+                }
                 classes.computeIfAbsent(
                         object.type(), any -> object.fields().keySet().hashCode());
                 return Digest.mix(object.type().hashCode(), of(object.fields()));
