@@ -38,7 +38,7 @@ public final class Slf4jListener implements Listener {
     private final boolean knowsPairs = StructuredLine.isPossible();
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
 
-    /** The log budgets by member and code, stored per class that owns the site, so that they are garbage-collected with that class. */
+    /** The log budgets by member and code. They are garbage-collected with the class that owns the site. */
     private final ClassValue<Map<String, Map<Object, LogBudget>>> budgets = new ClassValue<>() {
         @Override
         protected Map<String, Map<Object, LogBudget>> computeValue(Class<?> owner) {

@@ -1,5 +1,9 @@
 package dev.reknit.runtime.internal;
 
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.util.regex.Pattern;
 
 /**
@@ -28,14 +32,20 @@ public final class Redaction {
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 20;
 
+    /** A message may quote a whole response, and masking takes quadratic time. */
+    private static final int MAX_FAILURE_LENGTH = 1_000;
+
     private Redaction() {}
 
-    /** Returns the class and message of a failure and its {@link #rootCause}, masked and on one line. */
+    /** Returns the class and message of a failure and its {@link #rootCause}, masked, shortened and on one line. */
     public static String describe(Throwable failure) {
         return of(text(failure)) + rootCause(failure);
     }
 
-    /** Returns the masked root cause, to append to the text of a failure; empty if that text already contains it. */
+    /**
+     * Returns the root cause, to append to the text of a failure; empty if that text already contains it. Only a network
+     * failure has its message. Any other may quote a secret that the application has left out of its own exception.
+     */
     public static String rootCause(Throwable failure) {
         Throwable root = failure;
         Throwable next = failure.getCause();
@@ -43,17 +53,26 @@ public final class Redaction {
             root = next;
             next = root.getCause();
         }
-        String text = text(root);
+        boolean network = root instanceof SocketException
+                || root instanceof SocketTimeoutException
+                || root instanceof UnknownHostException
+                || root instanceof CertificateException;
+        String text = network ? text(root) : root.getClass().getName();
+        if (failure.getCause() == null || text(failure).contains(text)) {
+            return "";
+        }
         // The class name and its colon would be taken for the user of a login.
-        String prefix = text.startsWith(root.getClass().getName() + ": ")
-                ? root.getClass().getName() + ": "
-                : "";
-        return text(failure).contains(text) ? "" : "; caused by " + prefix + of(text.substring(prefix.length()));
+        int message = text.indexOf(": ") + 1;
+        return "; caused by " + text.substring(0, message) + of(text.substring(message));
     }
 
     private static String text(Throwable failure) {
         try {
-            return failure.toString().replace('\n', ' ').replace('\r', ' ');
+            String line = failure.toString().replace('\n', ' ').replace('\r', ' ');
+            // Cuts between words, because the password in a part of a URL would not be recognized.
+            return line.length() <= MAX_FAILURE_LENGTH
+                    ? line
+                    : line.substring(0, line.lastIndexOf(' ', MAX_FAILURE_LENGTH) + 1) + "...";
         } catch (RuntimeException unreadable) {
             return failure.getClass().getName();
         }

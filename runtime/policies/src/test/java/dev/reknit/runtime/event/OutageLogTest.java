@@ -12,9 +12,11 @@ import dev.reknit.CircuitBreaker;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -47,13 +49,35 @@ class OutageLogTest {
 
     @Test
     void failure_endsWithItsMaskedRootCause() {
-        Throwable root = new IOException("refused\njdbc:postgresql://db/shop?password=hunter2");
+        Throwable root = new ConnectException("refused\njdbc:postgresql://db/shop?password=hunter2");
         Throwable failure = new Exception("not available", new IllegalStateException("middle", root));
-        String expected = "java.lang.Exception: not available; caused by java.io.IOException: refused"
+        String expected = "java.lang.Exception: not available; caused by java.net.ConnectException: refused"
                 + " jdbc:postgresql://db/shop?password=***";
         assertThat(Events.values(new Event.GaveUp(SITE, 1, "", failure))).containsEntry("failure", expected);
         assertThat(Events.values(RuntimeCode.LEASE_RENEWAL_FAILED.with(failure)))
                 .containsEntry("failure", expected);
+    }
+
+    @Test
+    void causeIsNoNetworkFailure_onlyItsClassIsLogged() {
+        Throwable root = new IllegalArgumentException("invalid header value: Bearer hunter2");
+        assertThat(LogFormat.failure(new Exception("login failed", root)))
+                .isEqualTo("java.lang.Exception: login failed; caused by java.lang.IllegalArgumentException");
+    }
+
+    @Test
+    void longMessage_isCutBeforeAnIncompleteUrl() {
+        String body = "HTTP 502 db://ann:" + "hunter2".repeat(200) + "@host";
+        assertThat(Redaction.describe(new IOException(body))).isEqualTo("java.io.IOException: HTTP 502 ...");
+    }
+
+    @Test
+    void withheldRepeat_canBeCreatedFromThreeValues() {
+        assertThat(RuntimeCode.REPEAT_WITHHELD
+                        .with(SITE, "a POST", "look it up")
+                        .values())
+                .containsEntry("reason", "a POST")
+                .containsEntry("fix", "look it up");
     }
 
     @Test

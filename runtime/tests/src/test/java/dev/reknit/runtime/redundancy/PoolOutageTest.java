@@ -13,7 +13,7 @@ import dev.reknit.runtime.view.PoolView.State;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
-import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,8 @@ class PoolOutageTest {
 
         void probe(Api member) {
             if (((Server) member).failsProbes) {
-                throw new IllegalStateException("no connection", new IOException("refused: db://ann:hunter2@host"));
+                throw new IllegalStateException(
+                        "no connection", new ConnectException("refused: db://ann:hunter2@host"));
             }
         }
     }
@@ -161,7 +162,7 @@ class PoolOutageTest {
         assertThat(events.only(InstanceEjected.class).left()).isZero();
         assertThat(codes(events, "POOL.*")).containsExactly("POOL_FAILED", "POOL_RECOVERED");
         assertThat(events.of(InstanceEvent.Down.class).get(0).reason())
-                .contains("no connection; caused by java.io.IOException: refused")
+                .contains("no connection; caused by java.net.ConnectException: refused")
                 .doesNotContain("hunter2");
     }
 
