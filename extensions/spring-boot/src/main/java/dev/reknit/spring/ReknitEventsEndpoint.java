@@ -22,7 +22,8 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
  */
 @Endpoint(id = "reknitevents", defaultAccess = Access.READ_ONLY)
 public final class ReknitEventsEndpoint {
-    private static final Pattern CLASS_OF_FAILURE = Pattern.compile("([\\w$]+(?:\\.[\\w$]+)+)(?::.*)?", Pattern.DOTALL);
+    private static final Pattern CLASS_OF_FAILURE =
+            Pattern.compile("([\\w$]+(?:\\.[\\w$]+)+)(?:[:;].*)?", Pattern.DOTALL);
 
     private final RecentEvents events;
     private final Predicate<SecurityContext> seesAll;
