@@ -276,12 +276,24 @@ abstract sealed class CircuitState {
             final AtomicInteger innerFailures = new AtomicInteger();
             volatile boolean innerSucceeded;
 
-            /** Whether another call was rejected while this one ran. */
-            volatile boolean contended;
+            /** When another call was first rejected while this one ran; null if none was. */
+            volatile @Nullable Long firstRejection;
 
             Trial(long ticket, long began) {
                 this.ticket = ticket;
                 this.began = began;
+            }
+
+            void otherRejected(long now) {
+                if (firstRejection == null) {
+                    firstRejection = now;
+                }
+            }
+
+            /** Only the first rejection counts, because under traffic some call has always just been rejected. */
+            boolean followsRejection(long now) {
+                Long first = firstRejection;
+                return first != null && now - first < PROMPT_INTERRUPT_NANOS;
             }
         }
 
@@ -342,7 +354,7 @@ abstract sealed class CircuitState {
                     .filter(each -> now - each.began < settings.trialTimeoutNanos())
                     .toList();
             if (outcomes.all + live.size() >= settings.successThreshold()) {
-                live.forEach(each -> each.contended = true);
+                live.forEach(each -> each.otherRejected(now));
                 return null;
             }
             Trial added = new Trial(ticket, now);
@@ -383,10 +395,7 @@ abstract sealed class CircuitState {
          */
         boolean excusesInterrupt(long ticket, long now) {
             return failedTrials >= settings.minimumCalls()
-                    || trials.stream()
-                            .anyMatch(each -> each.ticket == ticket
-                                    && each.contended
-                                    && now - each.began < PROMPT_INTERRUPT_NANOS);
+                    || trials.stream().anyMatch(each -> each.ticket == ticket && each.followsRejection(now));
         }
 
         void noteInnerSuccess(long ticket) {

@@ -137,9 +137,9 @@ class BreakerCallersTest {
 
     /** A rejected parallel call interrupts the trial at once, and a time limit does so later. */
     @ParameterizedTest
-    @CsvSource({"0,CLOSED", "99,CLOSED", "100,OPEN", "2000,OPEN"})
+    @CsvSource({"0,0,CLOSED", "0,99,CLOSED", "300,0,CLOSED", "0,100,OPEN", "0,2000,OPEN", "300,1700,OPEN"})
     void trialsInterruptedAfterARejection_closeTheBreakerOnlyIfPrompt(
-            int millis, BreakerState expected, VirtualTime time) {
+            int untilRejection, int untilInterrupt, BreakerState expected, VirtualTime time) {
         Environment environment = Environment.current();
         Runnable otherCall = () -> {
             try (Environment.Binding ignored = environment.bind()) {
@@ -150,9 +150,11 @@ class BreakerCallersTest {
         repeat(2, () -> {
             time.advance(Duration.ofSeconds(2));
             bank.run(() -> {
-                CompletableFuture.runAsync(otherCall, task -> new Thread(task).start())
-                        .join();
-                time.advance(Duration.ofMillis(millis));
+                for (int millis : List.of(untilRejection, untilInterrupt)) {
+                    time.advance(Duration.ofMillis(millis));
+                    CompletableFuture.runAsync(otherCall, task -> new Thread(task).start())
+                            .join();
+                }
                 throw new IllegalStateException(new InterruptedException());
             });
         });
