@@ -79,14 +79,15 @@ public @interface Bulkhead {
      * Whether the limit adapts to latency. The limit stays at {@link #value()} until latency rises. It then becomes the
      * highest concurrency at which attempts are not notably slower than without load. While latency is raised, the
      * limit drops briefly every 30 seconds, to measure the latency without load. Each attempt reads the clock twice.
-     * It implies {@link #adaptToTimeouts()}.
+     * If attempts have a timeout, also set {@link #adaptToTimeouts()}.
      */
     boolean adaptive() default false;
 
     /**
-     * Whether the limit adapts to timeouts. The limit stays at {@link #value()} until five attempts in a row time out.
-     * Each timeout then lowers it and each answer raises it, so that it becomes the concurrency that the callee can
-     * answer in time. Unlike {@link #adaptive()}, it never rejects a call because latency alone has risen.
+     * Whether the limit adapts to timeouts. The limit stays at {@link #value()} until five attempts in a row time out
+     * while others are running. Each timeout then lowers it and each answer raises it, so that it becomes the
+     * concurrency that the callee can answer in time. Unlike {@link #adaptive()}, it never rejects a call because
+     * latency alone has risen.
      */
     boolean adaptToTimeouts() default false;
 

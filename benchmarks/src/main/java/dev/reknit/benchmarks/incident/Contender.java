@@ -52,7 +52,8 @@ enum Contender {
                         policy(Bulkhead.class)
                                 .with(Bulkhead::value, 2_000)
                                 .with(Bulkhead::waitingTaskQueue, 0)
-                                .with(Bulkhead::adaptive, true));
+                                .with(Bulkhead::adaptive, true)
+                                .with(Bulkhead::adaptToTimeouts, true));
             case RESILIENCE4J, RESILIENCE4J_TUNED -> Peers.resilience4j(client, this == RESILIENCE4J_TUNED);
             case FAILSAFE, FAILSAFE_TUNED -> Peers.failsafe(client, this == FAILSAFE_TUNED);
             case NETFLIX, NETFLIX_TUNED -> Peers.netflix(client, this == NETFLIX_TUNED);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.bulkhead;
 
+import dev.reknit.Bulkhead;
 import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.FailureMatcher;
@@ -10,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds finished attempts to a {@link TimeoutLimit} and optionally a {@link GradientLimit}, and applies the lower of
+ * Feeds finished attempts to a {@link TimeoutLimit}, a {@link GradientLimit} or both, and applies the lower of
  * their limits to the permits. Thread-safe.
  */
 final class AdaptiveLimit {
@@ -27,22 +28,29 @@ final class AdaptiveLimit {
 
     private final TimeoutLimit timeouts;
     private final @Nullable GradientLimit gradient;
+    private final boolean followsTimeouts;
     private int most;
 
     /** Orders the attempts while their latency is not needed. Races do no harm, since a rough order is enough. */
     private long sequence;
 
-    AdaptiveLimit(Permits permits, int most, boolean followsLatency, Clock clock) {
+    AdaptiveLimit(Permits permits, Bulkhead settings, Clock clock) {
         this.permits = permits;
-        this.most = most;
         this.clock = clock;
+        most = settings.value();
+        followsTimeouts = settings.adaptToTimeouts();
         sequence = now() & -STEP;
         timeouts = new TimeoutLimit(sequence);
-        gradient = followsLatency ? new GradientLimit(most, now()) : null;
+        gradient = settings.adaptive() ? new GradientLimit(most, now()) : null;
     }
 
-    boolean followsLatency() {
-        return gradient != null;
+    /** Returns whether this limit adapts to the same signals as the settings ask for. */
+    boolean matches(Bulkhead settings) {
+        return settings.adaptive() == (gradient != null) && settings.adaptToTimeouts() == followsTimeouts;
+    }
+
+    boolean followsTimeouts() {
+        return followsTimeouts;
     }
 
     /** Returns whether timeouts have lowered the limit. */

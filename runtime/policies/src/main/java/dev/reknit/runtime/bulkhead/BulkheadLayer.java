@@ -197,7 +197,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
 
     /** Reports the outcome of an attempt with its own permit to an adaptive limit. */
     private void report(boolean abandoned) {
-        AdaptiveLimit adaptive = permits.adaptive();
+        AdaptiveLimit adaptive = permits.adaptingToTimeouts();
         if (adaptive != null && settleTicket() != NOTHING) {
             adaptive.decided(ticket, run, abandoned);
         }

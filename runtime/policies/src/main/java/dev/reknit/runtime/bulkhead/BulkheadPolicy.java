@@ -224,7 +224,7 @@ final class BulkheadPolicy implements Policy {
     }
 
     private RuntimeException overLimit(Permits permits, String why) {
-        AdaptiveLimit adaptive = permits.adaptive();
+        AdaptiveLimit adaptive = permits.adaptingToTimeouts();
         int limit = adaptive != null && adaptive.isShedding() ? permits.limit() : bulkhead.value();
         return limit < bulkhead.value()
                 ? rejection(limit, "that is the limit because attempts have timed out; it rises as the server answers")

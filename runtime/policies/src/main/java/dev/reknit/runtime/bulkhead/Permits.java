@@ -69,7 +69,7 @@ public final class Permits implements BulkheadState {
     @Override
     public void adopt(Bulkhead settings, Clock clock) {
         if (settings.adaptive() || settings.adaptToTimeouts()) {
-            measure(settings.value(), settings.adaptive(), clock);
+            measure(settings, clock);
         } else {
             fix(settings.value());
         }
@@ -147,15 +147,15 @@ public final class Permits implements BulkheadState {
     }
 
     /** Makes the limit adaptive, with an upper bound. */
-    private void measure(int most, boolean followsLatency, Clock clock) {
+    private void measure(Bulkhead settings, Clock clock) {
         AdaptiveLimit known;
         synchronized (this) {
-            known = adaptive == null || adaptive.followsLatency() != followsLatency
-                    ? new AdaptiveLimit(this, most, followsLatency, clock)
+            known = adaptive == null || !adaptive.matches(settings)
+                    ? new AdaptiveLimit(this, settings, clock)
                     : adaptive;
             adaptive = known;
         }
-        known.upperBound(most);
+        known.upperBound(settings.value());
     }
 
     /** Applies a measured limit, unless the adaptive limit that measured it has been replaced. */
@@ -177,18 +177,19 @@ public final class Permits implements BulkheadState {
         return (measured == null ? AdaptiveLimit.UNTIMED : measured.begun()) | cell;
     }
 
-    /** Returns the adaptive limit; null if the limit is fixed. */
+    /** Returns the adaptive limit; null unless it adapts to timeouts. */
     @Nullable
-    AdaptiveLimit adaptive() {
-        return adaptive;
+    AdaptiveLimit adaptingToTimeouts() {
+        AdaptiveLimit measured = adaptive;
+        return measured != null && measured.followsTimeouts() ? measured : null;
     }
 
     /**
      * Releases the permit of a first attempt that has returned. Returns false, and changes nothing, if the attempt needs
-     * a layer. That includes an interrupted thread under an adaptive limit, since the result may have come too late.
+     * a layer. That includes an interrupted thread if timeouts count, since the result may have come too late.
      */
     boolean leave(long ticket) {
-        AdaptiveLimit measured = adaptive;
+        AdaptiveLimit measured = adaptingToTimeouts();
         if ((measured != null && Thread.currentThread().isInterrupted()) || !AdmissionStack.pop(id)) {
             return false;
         }

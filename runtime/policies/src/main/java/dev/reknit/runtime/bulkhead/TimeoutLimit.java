@@ -4,7 +4,8 @@ package dev.reknit.runtime.bulkhead;
  * Finds how many attempts a server can answer before they time out. An overloaded server keeps working on requests
  * whose callers have given up, so once its queue is longer than the timeout, it answers nobody.
  *
- * <p>There is no limit until {@value #CONSECUTIVE} attempts in a row time out. From then on:
+ * <p>There is no limit until {@value #CONSECUTIVE} attempts in a row time out while others are running. The retries
+ * of one slow request therefore set none. From then on:
  *
  * <ul>
  *   <li>A timeout lowers the limit by one, because its request probably still occupies the server. The limit thus
@@ -114,7 +115,7 @@ final class TimeoutLimit {
     /** Records a timeout; the parameters are those of an answer. */
     void timedOut(long start, boolean timed, long now, int running) {
         if (!limiting) {
-            if (answeredStart - start >= 0 || ++consecutive < CONSECUTIVE) {
+            if (running <= 1 || answeredStart - start >= 0 || ++consecutive < CONSECUTIVE) {
                 return;
             }
             limit = running;

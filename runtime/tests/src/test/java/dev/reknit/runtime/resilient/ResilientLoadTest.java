@@ -3,6 +3,7 @@ package dev.reknit.runtime.resilient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
 import dev.reknit.Resilient;
 import dev.reknit.TimeoutException;
@@ -35,6 +36,16 @@ class ResilientLoadTest {
 
     @Resilient(timeout = 500, name = "server")
     CompletableFuture<String> send(CompletableFuture<String> response) {
+        return response;
+    }
+
+    @Bulkhead(name = "server", value = 1_000_000, adaptToTimeouts = true)
+    CompletableFuture<String> download(CompletableFuture<String> response) {
+        return response;
+    }
+
+    @Bulkhead(value = MANY, waitingTaskQueue = 0, adaptive = true)
+    CompletableFuture<String> poll(CompletableFuture<String> response) {
         return response;
     }
 
@@ -71,6 +82,27 @@ class ResilientLoadTest {
         assertFifthSetsALimit(IOException.class, () -> {
             throw new IOException(socket ? new SocketTimeoutException() : new HttpTimeoutException("late"));
         });
+    }
+
+    @Test
+    void oneSlowRequestIsRepeated_setsNoLimit(VirtualTime time) {
+        for (int i = 0; i < 10; i++) {
+            start(1, new CompletableFuture<>());
+            time.advance(TIMEOUT);
+        }
+        assertThat(admitted()).isEqualTo(MANY);
+    }
+
+    @Test
+    void limitAdaptsOnlyToLatency_longPollsThatTimeOutAreAdmitted(VirtualTime time) {
+        for (int round = 0; round < 3; round++) {
+            CompletableFuture<String> response = new CompletableFuture<>();
+            for (int i = 0; i < MANY; i++) {
+                assertThat(poll(response.copy())).isNotDone();
+            }
+            time.advance(TIMEOUT);
+            response.completeExceptionally(new SocketTimeoutException());
+        }
     }
 
     @Test
@@ -129,9 +161,12 @@ class ResilientLoadTest {
 
     private void assertFifthSetsALimit(Class<?> failure, Callable<?> body) {
         for (int timeouts = 4; timeouts <= 5; timeouts++) {
+            CompletableFuture<String> concurrent = new CompletableFuture<>();
+            assertThat(download(concurrent)).isNotDone();
             for (int i = 0; i < timeouts; i++) {
                 assertThatThrownBy(() -> call(body)).isInstanceOf(failure);
             }
+            concurrent.completeExceptionally(new IOException("reset"));
             assertThat(admitted()).isEqualTo(timeouts == 5 ? 1 : MANY);
         }
     }
