@@ -1,9 +1,9 @@
 package dev.reknit.runtime.internal;
 
 import java.lang.ref.WeakReference;
-import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +39,24 @@ public final class Unloading {
         return IS_POSSIBLE ? WeakLocal.of(initial) : ThreadLocal.withInitial(initial);
     }
 
+    /** Makes all threads refer only weakly to their values; if false, new threads hold their values again. */
+    public static void setStopped(boolean stopped) {
+        WeakLocal.setStopped(stopped);
+    }
+
     /**
-     * A variable whose values live as long as both the thread and the variable. The thread has only a weak reference to
-     * the cell with its value. The variable holds the cell for as long as the thread holds that reference.
+     * A thread has a link to the cell with its value. While the application runs, the link is strong, so the value is
+     * freed when the thread ends. When the application stops, the link becomes weak, and this class holds the cell for
+     * the calls that are still running.
      */
     @SuppressWarnings("unchecked") // A cell holds only values that were passed to set.
     private static final class WeakLocal<T extends @Nullable Object> extends ThreadLocal<T> {
-        private final ThreadLocal<@Nullable Object> ofThread = new ThreadLocal<>();
-        private final Map<Object, Object> cells = Collections.synchronizedMap(new WeakHashMap<>());
+        /** All links, with the cells of the weak ones. The class's monitor guards both static fields. */
+        private static final Map<AtomicReference<Object>, @Nullable Object> LINKS = new WeakHashMap<>();
+
+        private static boolean stopped;
+
+        private final ThreadLocal<@Nullable AtomicReference<Object>> ofThread = new ThreadLocal<>();
         private final @Nullable Supplier<T> initial;
 
         private WeakLocal(@Nullable Supplier<T> initial) {
@@ -75,7 +85,12 @@ public final class Unloading {
             if (cell != null) {
                 cell[0] = value;
             } else if (value != null) {
-                ofThread.set(hold(new Object[] {value}));
+                AtomicReference<Object> link = new AtomicReference<>(new Object[] {value});
+                // A virtual thread ends with its task, and a map of millions of them would only burden the collector.
+                if (!Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread")) {
+                    register(link);
+                }
+                ofThread.set(link);
             }
         }
 
@@ -84,18 +99,29 @@ public final class Unloading {
             set(null);
         }
 
-        private Object hold(Object[] cell) {
-            // A virtual thread ends with its task, and a map of millions of them would only burden the collector.
-            if (Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread")) {
-                return cell;
+        private static synchronized void register(AtomicReference<Object> link) {
+            LINKS.put(link, stopped ? weaken(link) : null);
+        }
+
+        static synchronized void setStopped(boolean now) {
+            stopped = now;
+            if (now) {
+                for (var each : LINKS.entrySet()) {
+                    if (each.getValue() == null) {
+                        each.setValue(weaken(each.getKey()));
+                    }
+                }
             }
-            Object reference = new WeakReference<>(cell);
-            cells.put(reference, cell);
-            return reference;
+        }
+
+        /** Makes a strong link weak, and returns its cell. */
+        private static @Nullable Object weaken(AtomicReference<Object> link) {
+            return link.getAndSet(new WeakReference<>(link.get()));
         }
 
         private @Nullable Object @Nullable [] cell() {
-            Object held = ofThread.get();
+            AtomicReference<Object> link = ofThread.get();
+            Object held = link == null ? null : link.get();
             return (Object[]) (held instanceof WeakReference<?> reference ? reference.get() : held);
         }
     }

@@ -95,6 +95,7 @@ public final class SystemTime implements Clock, Scheduler {
 
     private static synchronized void setPaused(boolean now) {
         paused = now;
+        Unloading.setStopped(now);
         PausableTimer.update();
         Timer.INSTANCE.allowCoreThreadTimeOut(now);
     }
