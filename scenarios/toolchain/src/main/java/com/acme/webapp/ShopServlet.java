@@ -35,9 +35,11 @@ public final class ShopServlet extends HttpServlet {
     static final class Visits {
         private final Map<String, List<Visit>> byPage = new TreeMap<>();
         private final BitSet seen = new BitSet();
+        private final List<Object> screens = new ArrayList<>();
 
         @Journaled
-        int add(String page) {
+        int add(String page, int[] screen) {
+            screens.add(screen);
             List<Visit> visits = byPage.computeIfAbsent(page, any -> new ArrayList<>());
             visits.add(new Visit(Instant.now(), BigDecimal.TEN, DayOfWeek.MONDAY));
             seen.set(visits.size());
@@ -93,7 +95,7 @@ public final class ShopServlet extends HttpServlet {
             case "policies" -> PRICES.useAll();
             case "pool" -> PRICES.pooled();
             case "timeout" -> PRICES.hanging();
-            case "visit" -> VISITS.add("home");
+            case "visit" -> VISITS.add("home", new int[] {800, 600});
             case "order" -> order();
             default -> {
                 destroy();

@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.Elements;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
@@ -67,7 +68,7 @@ public final class WatchList {
      * The parts that each thread holds. An untracked part does not refer to its owner, so an atomic unit looks up the
      * owner here.
      */
-    private static final ThreadLocal<Deque<HeldEntry>> HELD_BY_THREAD = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Deque<HeldEntry>> HELD_BY_THREAD = Unloading.threadLocal();
 
     private final ObjectTable table;
     private final StateBinding binding;
