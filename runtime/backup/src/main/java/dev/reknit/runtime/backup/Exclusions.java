@@ -62,13 +62,24 @@ final class Exclusions {
         for (int slash = absolute.indexOf('/', 1); slash > 0; slash = absolute.indexOf('/', slash + 1)) {
             try {
                 if (Files.isSameFile(FileNames.path(absolute.substring(0, slash + 1)), root)) {
-                    return absolute.substring(slash + 1);
+                    // If /app is a link to a source that has a folder app, /app/config stays a path in that folder.
+                    String prefix = pattern.substring(0, Math.max(0, slash - (absolute.length() - pattern.length())));
+                    return isFolderIn(root, prefix) ? null : absolute.substring(slash + 1);
                 }
             } catch (IOException | IllegalArgumentException noFolder) {
                 // A longer prefix may still be valid, as in //server/share.
             }
         }
         return null;
+    }
+
+    private static boolean isFolderIn(Path root, String path) {
+        try {
+            Path inner = root.resolve(FileNames.path("./" + path));
+            return Files.isDirectory(inner) && !Files.isSameFile(inner, root);
+        } catch (IOException | IllegalArgumentException noFolder) {
+            return false;
+        }
     }
 
     /**
