@@ -32,7 +32,7 @@ final class JavaSource {
     private JavaSource(String path, CompilationUnitTree unit) {
         this.path = path;
         this.type = typeOf(path);
-        this.isTest = path.matches(".*/src/test/.*(Test|Tests|IT)\\.java")
+        this.isTest = path.matches(".*/src/test/.*(Test|IT)\\.java")
                 && unit.getTypeDecls().stream()
                         .anyMatch(each -> each instanceof ClassTree declared
                                 && declared.getKind() == Tree.Kind.CLASS

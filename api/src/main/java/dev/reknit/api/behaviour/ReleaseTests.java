@@ -62,7 +62,7 @@ public final class ReleaseTests {
     }
 
     /**
-     * Selects the tests, deletes those that they do not need, and writes {@code excluded.txt} and {@code modules.txt}.
+     * Selects the tests, and writes {@code excluded.txt} and {@code modules.txt} for Maven.
      *
      * @param alsoUnchanged whether to select the tests that the current build runs in the same form
      * @param slow whether to select the tests that only {@code -Pslow} runs, instead of the others
@@ -82,15 +82,6 @@ public final class ReleaseTests {
                 .filter(each -> lists(accepted.slow(), each) == slow)
                 .toList();
         writeLists(sources, selected);
-        // Service files and POMs may name a fixture that no test refers to.
-        Set<JavaSource> needed = sources.withFixtures(sources.all().stream()
-                .filter(each -> !each.isTest() || selected.contains(each))
-                .toList());
-        for (JavaSource each : sources.all()) {
-            if (!needed.contains(each)) {
-                Files.delete(checkout.resolve(each.path()));
-            }
-        }
         System.out.printf(
                 "%s: running %d of %d test classes; %d more run %s --slow.%n",
                 release,

@@ -50,8 +50,7 @@ class ReleaseTestsTest {
     void editedTestOfInternalTypes_isSelected() throws IOException {
         write(current, TESTS + "HiddenTest.java", "changed");
         assertThat(select(false)).containsExactly("p.HiddenTest");
-        assertThat(released.resolve(TESTS + "ApiTest.java")).doesNotExist();
-        assertThat(released.resolve(TESTS + "Fixture.java")).exists();
+        assertThat(released.resolve("excluded.txt")).hasContent("p/ApiTest.java");
     }
 
     @ParameterizedTest
