@@ -106,7 +106,13 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
 
     private void begin(int isolation) throws SQLException {
         connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
-        connection.setTransactionIsolation(isolation);
+        if (dialect() == Dialect.POSTGRESQL) {
+            // The driver would set the level of a session, which PgBouncer then gives to other clients.
+            String level = isolation == Connection.TRANSACTION_READ_COMMITTED ? "read committed" : "repeatable read";
+            Sql.execute(connection, "begin isolation level " + level + (connection.isReadOnly() ? " read only" : ""));
+        } else {
+            connection.setTransactionIsolation(isolation);
+        }
         connection.setAutoCommit(false);
     }
 
