@@ -281,8 +281,7 @@ public final class Database implements AutoCloseable {
                     if (!SqlAdvice.isPassing(e) || attemptMillis == timeoutMillis || elapsed + pause / 2 >= timeout) {
                         throw failed(e);
                     }
-                    boolean hasTimedOut = e instanceof SQLTimeoutException || SqlAdvice.isLockUnavailable(e);
-                    limit = hasTimedOut ? Math.min(timeout, 2 * limit) : limit;
+                    limit = e instanceof SQLTimeoutException ? Math.min(timeout, 2 * limit) : limit;
                     if (!reported && elapsed >= REPORT_AFTER_NANOS && !SqlAdvice.isLostRace(e)) {
                         reported = true;
                         environment().publish(StoreCode.DATABASE_RETRYING.at(this, SqlAdvice.on(e), e));
@@ -343,6 +342,10 @@ public final class Database implements AutoCloseable {
                         "no answer within " + left / 1_000_000 + " ms. Check the server and the network", e);
             }
             healthy = e instanceof SQLException sql && SqlAdvice.leavesConnectionUsable(sql);
+            if (e instanceof SQLException sql && SqlAdvice.isLockUnavailable(sql)) {
+                // Callers see a timeout, whether the server or the deadline has ended the wait.
+                throw new SQLTimeoutException(sql.getMessage(), sql.getSQLState(), sql);
+            }
             throw e;
         } finally {
             watchdog.cancel();

@@ -70,13 +70,15 @@ final class LockWaits {
         return dialect == Dialect.POSTGRESQL && activeUntil - System.nanoTime() > 0;
     }
 
-    /** {@code set local} logs a warning in auto-commit mode, and a query must not precede {@code set transaction}. */
+    /**
+     * Returns the statement that sets the limit. In auto-commit mode, a plain {@code set local} would log a warning. A
+     * query of {@code set_config} fails with {@code prepareThreshold=-1}, where the driver confuses two result sets.
+     */
     private static String setting(Connection connection, long deadline) throws SQLException {
         long left = Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
         long millis = left < 2 * MARGIN_MILLIS ? Math.max(1, left / 2) : (left / MARGIN_MILLIS - 1) * MARGIN_MILLIS;
-        return connection.getAutoCommit()
-                ? "select set_config('lock_timeout', '" + millis + "', true)"
-                : "set local lock_timeout = " + millis;
+        String set = "set local lock_timeout = " + millis;
+        return connection.getAutoCommit() ? "do $$ begin " + set + "; end $$" : set;
     }
 
     private static PreparedStatement withoutFirstResult(PreparedStatement statement) {

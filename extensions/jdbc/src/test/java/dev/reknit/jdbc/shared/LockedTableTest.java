@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attempts that wait for a locked table do not pile up in the server. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
@@ -165,6 +167,41 @@ class LockedTableTest {
         }
         try (Connection used = pool.getConnection()) {
             assertThat(Sql.run(used, "show lock_timeout")).containsExactly("0");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prepareThreshold=-1", "preferQueryMode=simple", "stringtype=unspecified"})
+    void queriesAfterATimeout_workWithOptionsOfTheDriver(String option) throws Exception {
+        pool.setJdbcUrl(pool.getJdbcUrl() + "&" + option);
+        pool.setMaximumPoolSize(1);
+        Database.Work<List<String>> query =
+                (connection, again) -> Sql.run(connection, "select n, n, 'a' from counter where 'b' = ?", "b");
+        try (Database database = connected()) {
+            Sql.execute(locker, "lock table counter");
+            assertThatThrownBy(() -> database.once(ATTEMPT_MILLIS).execute(query))
+                    .isInstanceOf(IOException.class);
+            locker.rollback();
+
+            for (int i = 0; i < 10; i++) {
+                assertThat(database.once(30_000).execute(query)).containsExactly("a");
+            }
+        }
+    }
+
+    /** The probes of an unavailable store and the advice on prepared transactions depend on this type. */
+    @Test
+    void waitThatTheServerEnds_isATimeoutToo() throws Exception {
+        try (Database database = connected()) {
+            Database.Work<Integer> work = (connection, again) -> {
+                Sql.execute(connection, "set local lock_timeout = 1");
+                return INCREMENT.run(connection, again);
+            };
+            Sql.execute(locker, "lock table counter");
+
+            assertThatThrownBy(() -> database.once(30_000).transact(work))
+                    .hasMessageContaining("pg_locks")
+                    .hasCauseInstanceOf(SQLTimeoutException.class);
         }
     }
 
