@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @param modules the settings under {@code resilience4j}; a module that is absent has none
  * @param unlimitedByName whether an id or a group has no time limit; takes precedence over {@code unlimited}
  * @param inline whether blocking calls stay on their thread, and so have no time limit
- * @param defaultPool whether blocking calls are limited even without settings for a thread pool
  * @param semaphores whether the bulkhead of blocking calls is a semaphore by default, instead of a thread pool
  */
 record Resilience4jCloud(
@@ -34,10 +33,8 @@ record Resilience4jCloud(
         Map<String, Boolean> unlimitedByName,
         boolean inline,
         boolean bulkheads,
-        boolean defaultPool,
         boolean semaphores) {
-    static final Resilience4jCloud DEFAULTS =
-            new Resilience4jCloud(Map.of(), false, Map.of(), false, true, false, false);
+    static final Resilience4jCloud DEFAULTS = new Resilience4jCloud(Map.of(), false, Map.of(), false, true, false);
 
     /** The parent of the factories' own properties. */
     static final String ROOT = "spring.cloud.circuitbreaker";
@@ -56,7 +53,6 @@ record Resilience4jCloud(
                 properties.flags("resilience4j.disable-time-limiter-map"),
                 Resilience4jTranslation.isOn(properties.value("resilience4j.disable-thread-pool")),
                 bulkheads == null || !bulkheads.value().equalsIgnoreCase("false"),
-                bulkheads != null,
                 Resilience4jTranslation.isOn(properties.value("resilience4j.enable-semaphore-default-bulkhead")));
     }
 
@@ -113,11 +109,8 @@ record Resilience4jCloud(
         if (has(THREAD_POOL_BULKHEAD, settings)) {
             return bulkhead.importedAs(Resilience4jTranslation.POOL + settings);
         }
-        // The default pool existed only with an optional module, so the application has to ask for it.
-        if (!defaultPool) {
-            return null;
-        }
-        // That pool would run the calls of a small machine one by one, so only its capacity is kept.
+        // The default pool existed only with an optional module. It would run the calls of a small machine one by one,
+        // so only its capacity is kept.
         return bulkhead.with(
                         Bulkhead::value,
                         Runtime.getRuntime().availableProcessors() + Resilience4jTranslation.POOL_QUEUE)

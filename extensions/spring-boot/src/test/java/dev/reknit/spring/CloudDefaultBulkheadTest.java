@@ -13,17 +13,17 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
 
-/** Blocking calls have Spring Cloud's default bulkhead only if the application asks for it. */
+/** Blocking calls have Spring Cloud's default bulkhead unless a setting turns it off. */
 class CloudDefaultBulkheadTest {
     private static final int CAPACITY = Runtime.getRuntime().availableProcessors() + 100;
 
     @ParameterizedTest
     @CsvSource({
-        "other=true, 0",
+        "other=true, 5",
         "spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled=false, 0",
         "spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled=true, 5"
     })
-    void callsBeyondTheDefaultCapacity_areRejectedOnlyByASetting(String setting, int rejected) {
+    void callsBeyondTheDefaultCapacity_areRejectedUnlessBulkheadsAreOff(String setting, int rejected) {
         new ApplicationContextRunner()
                 .withConfiguration(
                         AutoConfigurations.of(ReknitAutoConfiguration.class, ReknitCloudAutoConfiguration.class))

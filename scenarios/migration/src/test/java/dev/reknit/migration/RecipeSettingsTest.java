@@ -14,17 +14,15 @@ class RecipeSettingsTest {
 
     private final Project project = new Project()
             .text("", "build.gradle", "")
-            .classPath(
-                    "org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JConfigBuilder",
-                    "io.github.resilience4j.bulkhead.Bulkhead")
+            .classPath("org.springframework.web.servlet.DispatcherServlet")
+            .java("", "main", "@io.github.resilience4j.bulkhead.annotation.Bulkhead(name = \"a\") class Stock {}")
             .java("", "main", "@org.springframework.boot.autoconfigure.SpringBootApplication class Shop {}");
 
     @Test
-    void bulkheadsThatYamlTurnsOff_stayOff() {
+    void valueInYaml_isNotOverridden() {
         project.text("", "src/main/resources/application.yml", """
-                spring.cloud:
-                  circuit-breaker.bulkhead.resilience4j:
-                    enabled: false
+                reknit.web:
+                  rejections: true
                 """);
 
         assertThat(project.migrate(RESILIENCE4J)).doesNotContainKey(SETTINGS);
@@ -38,6 +36,6 @@ class RecipeSettingsTest {
 
         assertThat(changed).doesNotContainKey(SETTINGS);
         assertThat(changed.get("src/main/resources/config/application.properties"))
-                .contains("spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled = true");
+                .contains("reknit.web.rejections = false");
     }
 }

@@ -35,9 +35,6 @@ final class ModuleNeeds {
     /** Whether this is an application that is compiled with Spring MVC or WebFlux. */
     boolean isWebApplication;
 
-    /** Whether this is an application that is compiled with Spring Cloud's factory. */
-    boolean hadCloudFactory;
-
     /** Whether this is an application that is compiled with Spring Cloud's factory, but without bulkheads. */
     boolean withoutCloudBulkheads;
 
@@ -66,7 +63,6 @@ final class ModuleNeeds {
         weavesMain |= other.weavesMain;
         weavesTests |= other.weavesTests;
         isWebApplication |= other.isWebApplication;
-        hadCloudFactory |= other.hadCloudFactory;
         withoutCloudBulkheads |= other.withoutCloudBulkheads;
         hadReactorOperators |= other.hadReactorOperators;
         hasMainSources |= other.hasMainSources;
