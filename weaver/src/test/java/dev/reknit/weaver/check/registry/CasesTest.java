@@ -75,6 +75,7 @@ class CasesTest {
     private static final Set<String> FREE = Set.of(
             "Atomic.arguments",
             "BackedUp.exclude",
+            "Bulkhead.adaptToTimeouts",
             "Checkpointed.initializeAddedFields",
             "Checkpointed.journal",
             "Checkpointed.onDivergence",
@@ -198,7 +199,8 @@ class CasesTest {
             "dev.reknit.Configured",
             "dev.reknit.Idempotent",
             "dev.reknit.InUnit",
-            "dev.reknit.Probe");
+            "dev.reknit.Probe",
+            "dev.reknit.Resilient");
 
     @Test
     void every_annotation_has_rules() throws Exception {
