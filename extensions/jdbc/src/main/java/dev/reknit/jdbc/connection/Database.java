@@ -342,7 +342,7 @@ public final class Database implements AutoCloseable {
                         "no answer within " + left / 1_000_000 + " ms. Check the server and the network", e);
             }
             healthy = e instanceof SQLException sql && SqlAdvice.leavesConnectionUsable(sql);
-            if (e instanceof SQLException sql && SqlAdvice.isLockUnavailable(sql)) {
+            if (e instanceof SQLException sql && LockWaits.hasUsedUpAttempt(sql, deadline)) {
                 // Callers see a timeout, whether the server or the deadline has ended the wait.
                 throw new SQLTimeoutException(sql.getMessage(), sql.getSQLState(), sql);
             }

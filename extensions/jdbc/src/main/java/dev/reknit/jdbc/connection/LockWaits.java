@@ -42,6 +42,12 @@ final class LockWaits {
         }
     }
 
+    /** Returns whether a wait has lasted until this limit, rather than until a shorter one of the server's settings. */
+    static boolean hasUsedUpAttempt(SQLException failure, long deadline) {
+        return SqlAdvice.isLockUnavailable(failure)
+                && TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()) <= 2 * MARGIN_MILLIS;
+    }
+
     /** Limits all waits of the connection's transaction, by a statement of its own. */
     void limitTransaction(Connection connection, Dialect dialect, long deadline) throws SQLException {
         if (isActive(dialect)) {

@@ -191,7 +191,7 @@ class LockedTableTest {
 
     /** The probes of an unavailable store and the advice on prepared transactions depend on this type. */
     @Test
-    void waitThatTheServerEnds_isATimeoutToo() throws Exception {
+    void waitThatTheServerEnds_isATimeoutOnlyNearTheDeadline() throws Exception {
         try (Database database = connected()) {
             Database.Work<Integer> work = (connection, again) -> {
                 Sql.execute(connection, "set local lock_timeout = 1");
@@ -201,7 +201,13 @@ class LockedTableTest {
 
             assertThatThrownBy(() -> database.once(30_000).transact(work))
                     .hasMessageContaining("pg_locks")
-                    .hasCauseInstanceOf(SQLTimeoutException.class);
+                    .cause()
+                    .isNotInstanceOf(SQLTimeoutException.class);
+            for (int i = 0; i < 2; i++) {
+                database.execute((connection, again) -> true); // Waits for a connection.
+                assertThatThrownBy(() -> database.once(1_000).transact(INCREMENT))
+                        .hasCauseInstanceOf(SQLTimeoutException.class);
+            }
         }
     }
 
