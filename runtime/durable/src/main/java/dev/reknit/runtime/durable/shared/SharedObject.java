@@ -348,7 +348,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public void enterToRead(Runnable takeLock) {
-
         reads.enter(takeLock);
         if (hasUncommittedInitializers()) {
             lock.unlock();
