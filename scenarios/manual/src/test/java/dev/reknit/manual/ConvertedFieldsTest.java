@@ -190,6 +190,25 @@ class ConvertedFieldsTest {
     }
 
     @Test
+    void sortedSetWhoseComparatorIsGone_isRejectedByCheckAndRecovery(@TempDir Path store) throws Exception {
+        String source = """
+                @Checkpointed class Ranks {
+                    [[Set|List]]<Integer> all = [[new TreeSet<>((a, b) -> b - a)|new ArrayList<>()]];
+                    @Journaled void add() { all.add(1); }
+                    static void create() { new Ranks().add(); }
+                }
+                """;
+        try (RunningBuild old = new RunningBuild(RunningBuild.version(folder, source, 1), store)) {
+            old.call("Ranks", "create");
+        }
+        try (RunningBuild next = new RunningBuild(RunningBuild.version(folder, source, 2), store)) {
+            assertThatThrownBy(() -> SavedStore.in(store).assertRecoverableBy(next.classes("Ranks")))
+                    .hasMessageContainingAll("rejected:Ranks", "Ranks.all");
+            assertThatThrownBy(() -> next.call("Ranks", "create")).isInstanceOf(StateRecoveryException.class);
+        }
+    }
+
+    @Test
     void aliasesViewsAndHashCodes_surviveIfAllHoldersChange() throws Exception {
         String source = ITEM + """
                 class Group {

@@ -255,6 +255,12 @@ class RealRecoveryTest {
 
             assertThat(code).as(text.toString()).isZero();
             assertThat(calls.get(0, TimeUnit.SECONDS)).isEqualTo("done");
+            try (PostgresServer standby = database.startStandby()) {
+                PrintWriter out = new PrintWriter(text);
+                code = Reknit.run(
+                        out, out, "check", standby.url(), "-cp", build.woven().toString());
+                assertThat(code).as(text.toString()).isZero();
+            }
         }
     }
 }

@@ -42,6 +42,9 @@ final class ConvertedCollections {
     private final StoredGraph stored;
     private final Map<Integer, Converted> bySlot = new HashMap<>();
 
+    /** Whether a set is being created for a list. The check must not assume that a constructor sets its comparator. */
+    boolean isCreatingSet;
+
     /** @param copy updates the value after its slot has been filled */
     private record Converted(String field, Collection<?> value, Runnable copy) {}
 
@@ -74,7 +77,7 @@ final class ConvertedCollections {
         if (known != null) {
             return known.value;
         }
-        if (stored.slots().classes[slot] == 0 || stored.typeOf(slot).descriptor.kind() != Kind.BUILT_IN) {
+        if (stored.slots().classes[slot] == 0 || !isOfJdk(stored.typeOf(slot).descriptor)) {
             return null;
         }
         Serializer saved = graph.serializer(stored.typeOf(slot));
@@ -99,6 +102,10 @@ final class ConvertedCollections {
             bySlot.putIfAbsent(slot, new Converted(field, value, () -> {}));
         }
         return value;
+    }
+
+    private static boolean isOfJdk(Descriptor saved) {
+        return saved.kind() == Kind.BUILT_IN && saved.name().startsWith("java.util.");
     }
 
     private static boolean isImmutable(Serializer saved) {
@@ -129,7 +136,13 @@ final class ConvertedCollections {
 
     /** @param contents the slot of the set itself, or of the map that backs it */
     private List<?> list(long number, int contents, String field) {
-        Collection<?> saved = (Collection<?>) graph.object(number);
+        Collection<?> saved;
+        isCreatingSet = true;
+        try {
+            saved = (Collection<?>) graph.object(number);
+        } finally {
+            isCreatingSet = false;
+        }
         List<Object> list = isConcurrent(graph.serializer(stored.typeOf(contents)))
                 ? new TrackedCopyOnWriteArrayList<>()
                 : new TrackedArrayList<>();

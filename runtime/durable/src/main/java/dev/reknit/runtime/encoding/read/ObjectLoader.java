@@ -272,7 +272,9 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public @Nullable Object substitute(ConstructorValues.Name name) {
-        return rehearsal == null ? null : rehearsal.substitute(name);
+        return rehearsal == null || (conversions != null && conversions.isCreatingSet)
+                ? null
+                : rehearsal.substitute(name);
     }
 
     /** Returns whether an object was created from its record, rather than by a constructor of the application. */

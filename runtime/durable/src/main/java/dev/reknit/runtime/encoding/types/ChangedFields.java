@@ -68,7 +68,7 @@ public final class ChangedFields {
                     + Conversion.name(today.type()) + " now, but its saved value is a "
                     + Serializers.of(value).descriptor().name()
                     + (value instanceof Collection
-                            ? ". A List or Set is converted only if nothing else refers to it. "
+                            ? ". A List or Set is converted only if it is a collection of the JDK and nothing else refers to it. "
                             : ". ")
                     + REMEDY);
         }
