@@ -128,6 +128,62 @@ class StoredChoicesTest {
                 .containsExactly("1 1", "2 2", "1 1 2");
     }
 
+    @Test
+    void setsThatCallsAssign_followTheirField_andLibraryCollectionsAreNotConverted() throws Exception {
+        String source = """
+                package com.acme;
+                import com.google.common.collect.*;
+                public class Main {
+                    public static void main(String[] arguments) {
+                        Board board = new Board();
+                        board.add();
+                        board.select();
+                        System.out.println(board.add());
+                        try {
+                            new Tags().set();
+                        } catch (StateRecoveryException rejected) {
+                            System.out.println(rejected.getMessage());
+                        }
+                        Runtime.getRuntime().halt(0);
+                    }
+                }
+                class Round {
+                    static final Comparator<Integer> BY = (a, b) -> a - b;
+                    SortedSet<Integer> view = Collections.unmodifiableSortedSet(new TreeSet<>(BY /* EDIT */));
+                }
+                @Checkpointed class Board {
+                    static final Comparator<Integer> BY = (a, b) -> a - b, OTHER = (a, b) -> a - b;
+                    TreeSet<Integer> scores = new TreeSet<>(BY /* EDIT */);
+                    TreeSet<Integer> selected = new TreeSet<>(OTHER);
+                    final List<TreeSet<Integer>> all = new ArrayList<>();
+                    Round round = new Round();
+                    @Journaled String add() {
+                        scores = new TreeSet<>(scores);
+                        scores.add(scores.size() + 1);
+                        TreeSet<Integer> next = new TreeSet<>(round.view);
+                        next.addAll(scores);
+                        round.view = Collections.unmodifiableSortedSet(next);
+                        all.add(new TreeSet<>(OTHER));
+                        return scores + " " + round.view;
+                    }
+                    @Journaled void select() { selected = all.get(all.size() - 1); }
+                }
+                @Checkpointed class Tags {
+                    Set<String> tags;
+                    @Journaled void set() { tags = ImmutableSet.of("a", "b"); }
+                }
+                """;
+        assertThat(project(source).run(MAIN)).containsExactly("[1, 2] [1, 2]");
+
+        List<String> output = project(source.replace("/* EDIT */", ".reversed()")
+                        .replace("Set<String>", "List<String>")
+                        .replace("ImmutableSet", "ImmutableList"))
+                .runDespiteErrors(MAIN);
+
+        assertThat(output.get(0)).isEqualTo("[4, 3, 2, 1] [4, 3, 2, 1]");
+        assertThat(output.get(1)).contains("Tags.tags", "a collection of the JDK");
+    }
+
     private Project project(String source) throws IOException {
         return new Project(Way.BUILD, folder).module(source);
     }

@@ -74,7 +74,7 @@ public final class ConstructorValues {
 
     /** Adds to the name of a constant the whole name of a field, which applies if the constant is gone. The added
      * values are strings, since earlier releases scan them as elements of the collection if its field was removed. */
-    private static final Serializer WITH_FALLBACK = new Named(
+    static final Serializer WITH_FALLBACK = new Named(
             Shape.parse(
                     FIELDS
                             + "\n=fallbackOwner Ljava/lang/String;\n=fallbackField Ljava/lang/String;\n=fallbackIndex Ljava/lang/String;"));
@@ -83,6 +83,13 @@ public final class ConstructorValues {
 
     /** The initializers of non-final fields, whose values a constructor may overwrite. */
     private static final Initializers DEFAULTS = new Initializers("reknit$default$");
+
+    private static final ClassValue<Field[]> DECLARED_FIELDS = new ClassValue<>() {
+        @Override
+        protected Field[] computeValue(Class<?> type) {
+            return Instances.fieldsOf(type).toArray(Field[]::new);
+        }
+    };
 
     /** The fields of a class that have received a named value. */
     private static final ClassValue<Set<String>> NAMED_FIELDS = new ClassValue<>() {
@@ -182,18 +189,7 @@ public final class ConstructorValues {
     public static boolean recovered(StoredGraph stored, StateTypes types) {
         List<Object> objects =
                 Stream.of(stored.slots().objects).filter(Objects::nonNull).toList();
-        for (Object each : objects) {
-            for (Class<?> level = each.getClass();
-                    Saveable.class.isAssignableFrom(level);
-                    level = level.getSuperclass()) {
-                Set<String> named = NAMED_FIELDS.get(level);
-                for (Field field : named.isEmpty() ? List.<Field>of() : Instances.fieldsOf(level)) {
-                    if (named.contains(field.getName())) {
-                        WholeComparators.reassigned(Instances.get(field, each), level.getName(), field.getName());
-                    }
-                }
-            }
-        }
+        objects.forEach(each -> noteCollections(each, true));
         List<Descriptor> used =
                 stored.classes().stream().map(each -> each.descriptor).toList();
         if (!used.contains(WHOLE.descriptor()) || used.contains(WITH_FALLBACK.descriptor())) {
@@ -201,6 +197,30 @@ public final class ConstructorValues {
         }
         return objects.stream()
                 .anyMatch(each -> WholeComparators.isOutsideItsField(StateReader.comparator(each), each, types));
+    }
+
+    /** Notes the collections that calls have assigned to the fields of an object that is about to be written. */
+    static void saving(Object holder) {
+        noteCollections(holder, false);
+    }
+
+    private static void noteCollections(Object holder, boolean isRecovered) {
+        for (Class<?> level = holder.getClass();
+                Saveable.class.isAssignableFrom(level);
+                level = level.getSuperclass()) {
+            Set<String> named = NAMED_FIELDS.get(level);
+            if (named.isEmpty()) {
+                continue;
+            }
+            for (Field field : DECLARED_FIELDS.get(level)) {
+                if ((isRecovered || !Modifier.isFinal(field.getModifiers())) && named.contains(field.getName())) {
+                    Object value = Instances.get(field, holder);
+                    if (isRecovered || WholeComparators.isUnassignedCollection(value)) {
+                        WholeComparators.reassigned(value, level.getName(), field.getName());
+                    }
+                }
+            }
+        }
     }
 
     /** Returns whether a comparator is, or wraps, one that may be saved by name, and has no mutable data. */

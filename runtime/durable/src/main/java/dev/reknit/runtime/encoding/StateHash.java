@@ -57,6 +57,9 @@ public record StateHash(long value, Map<String, Integer> classes) {
         private final Set<String> notes;
         private final Set<Long> comparatorNames = new HashSet<>();
 
+        /** Whether a collection may name its field or a constant, depending on when each process has saved it. */
+        private boolean ignoresNames;
+
         /** Creates an empty builder. It ignores the fields that the writer only preserves for other versions. */
         public Builder(FieldNotes notes) {
             this.notes = notes.lines();
@@ -69,6 +72,9 @@ public record StateHash(long value, Map<String, Integer> classes) {
 
         /** Returns the hash of all objects. */
         public StateHash build() {
+            ignoresNames = stored.classes().stream()
+                    .anyMatch(each -> each.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)
+                            && each.descriptor.equals(ConstructorValues.WITH_FALLBACK.descriptor()));
             hashes = new long[stored.slots().count()];
             for (int round = 0; round < ROUNDS; round++) {
                 long[] next = hashes.clone();
@@ -84,6 +90,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
                 }
                 hashes = next;
             }
+            ignoresNames = false;
             return new StateHash(Arrays.stream(hashes).distinct().sum(), Map.copyOf(classes));
         }
 
@@ -155,10 +162,8 @@ public record StateHash(long value, Map<String, Integer> classes) {
                     // Processes may know one comparator by different names. Their hashes are then not comparable.
                     classes.put(object.type(), comparatorNames.hashCode());
                 }
-                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE)
-                        && object.fields().containsKey("fallbackOwner")) {
-                    // A collection that a call has put into a field gets the name of that field only by a recovery.
-                    classes.merge(object.type() + ".fallback", 1, Integer::sum);
+                if (ignoresNames && object.type().equals(Descriptor.CONSTRUCTOR_VALUE)) {
+                    return 1;
                 }
                 classes.computeIfAbsent(
                         object.type(), any -> object.fields().keySet().hashCode());

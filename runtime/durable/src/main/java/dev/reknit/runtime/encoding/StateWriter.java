@@ -71,6 +71,14 @@ public class StateWriter extends ByteOutput {
         }
     }
 
+    /** Announces the woven object whose fields are written next. */
+    @Internal
+    public void beginFields(Object holder) {
+        if (StateTypes.hasNamedComparators && unsaveable == null) {
+            ConstructorValues.saving(holder);
+        }
+    }
+
     /** Writes the comparator of a sorted collection of the JDK. */
     @Internal
     public void putComparator(Object collection, @Nullable Comparator<?> order) {

@@ -167,6 +167,7 @@ public final class SaveableSerializer extends Serializer {
     @Override
     public void write(Object object, StateWriter to) {
         Saveable saveable = (Saveable) object;
+        to.beginFields(object);
         // The values of a durable object's final fields come from its own constructor.
         to.given(owns && InstanceLock.listenerOf(object) instanceof StateOwner);
         saveable.reknit$saveFinal(to);

@@ -7,12 +7,15 @@ import dev.reknit.runtime.encoding.ConstructorValues.Name;
 import dev.reknit.runtime.encoding.ConstructorValues.Origin;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +37,7 @@ public final class WholeComparators {
             .<Object, Names>build()
             .asMap();
 
-    /** The fields that a sorted collection of the JDK belongs to. */
+    /** The fields that a sorted collection of the JDK, or a view of one, belongs to. */
     private static final Map<Object, List<Name>> FIELDS = Caffeine.newBuilder()
             .weakKeys()
             .executor(Runnable::run)
@@ -107,11 +110,22 @@ public final class WholeComparators {
         });
     }
 
-    /** Notes the sorted collections that recovery has put into a field, in place of those of the constructor. */
+    /** Returns whether a value is a sorted collection, or may be a view of one, that belongs to no field yet. */
+    public static boolean isUnassignedCollection(@Nullable Object value) {
+        return (value instanceof Collection || value instanceof Map) && !FIELDS.containsKey(value);
+    }
+
+    /** Notes the sorted collections that recovery or a call has put into a field, in place of those of the constructor. */
     public static void reassigned(@Nullable Object value, String owner, String field) {
-        Map<Object, Object> collections = new IdentityHashMap<>(1);
-        var unused = indexed(value, collections);
-        collections.keySet().forEach(each -> belongsTo(each, new Name(owner, field, 0)));
+        Name name = new Name(owner, field, 0);
+        if (value instanceof Collection || value instanceof Map) {
+            belongsTo(value, name);
+        }
+        if (!(value instanceof TreeSet || value instanceof TreeMap)) { // These need no search.
+            Map<Object, Object> collections = new IdentityHashMap<>(1);
+            var unused = indexed(value, collections);
+            collections.keySet().forEach(each -> belongsTo(each, name));
+        }
     }
 
     private static boolean contains(List<Name> fields, Name name) {
