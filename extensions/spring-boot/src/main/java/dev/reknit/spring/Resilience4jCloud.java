@@ -9,6 +9,7 @@ import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.config.Setting;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param modules the settings under {@code resilience4j}; a module that is absent has none
  * @param unlimitedByName whether an id or a group has no time limit; takes precedence over {@code unlimited}
  * @param inline whether blocking calls stay on their thread, and so have no time limit
+ * @param bulkheadsDeclared whether a setting says if the application has bulkheads
  * @param semaphores whether the bulkhead of blocking calls is a semaphore by default, instead of a thread pool
  */
 record Resilience4jCloud(
@@ -33,8 +35,10 @@ record Resilience4jCloud(
         Map<String, Boolean> unlimitedByName,
         boolean inline,
         boolean bulkheads,
+        boolean bulkheadsDeclared,
         boolean semaphores) {
-    static final Resilience4jCloud DEFAULTS = new Resilience4jCloud(Map.of(), false, Map.of(), false, true, false);
+    static final Resilience4jCloud DEFAULTS =
+            new Resilience4jCloud(Map.of(), false, Map.of(), false, true, false, false);
 
     /** The parent of the factories' own properties. */
     static final String ROOT = "spring.cloud.circuitbreaker";
@@ -53,6 +57,7 @@ record Resilience4jCloud(
                 properties.flags("resilience4j.disable-time-limiter-map"),
                 Resilience4jTranslation.isOn(properties.value("resilience4j.disable-thread-pool")),
                 bulkheads == null || !bulkheads.value().equalsIgnoreCase("false"),
+                bulkheads != null,
                 Resilience4jTranslation.isOn(properties.value("resilience4j.enable-semaphore-default-bulkhead")));
     }
 
@@ -109,12 +114,13 @@ record Resilience4jCloud(
         if (has(THREAD_POOL_BULKHEAD, settings)) {
             return bulkhead.importedAs(Resilience4jTranslation.POOL + settings);
         }
-        // The default pool existed only with an optional module. It would run the calls of a small machine one by one,
-        // so only its capacity is kept.
-        return bulkhead.with(
-                        Bulkhead::value,
-                        Runtime.getRuntime().availableProcessors() + Resilience4jTranslation.POOL_QUEUE)
-                .with(Bulkhead::maxWait, 0L);
+        // The default pool would run the calls of a small machine one by one, so only its capacity is kept.
+        int capacity = Runtime.getRuntime().availableProcessors() + Resilience4jTranslation.POOL_QUEUE;
+        // It existed only with an optional module, and without the setting it is unknown whether that was present.
+        if (!bulkheadsDeclared) {
+            Environment.system().publish(SpringCode.SPRING_DEFAULT_BULKHEAD.with(group, capacity));
+        }
+        return bulkhead.with(Bulkhead::value, capacity).with(Bulkhead::maxWait, 0L);
     }
 
     private boolean has(Resilience4jModule module, String name) {

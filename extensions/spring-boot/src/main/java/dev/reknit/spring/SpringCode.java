@@ -64,6 +64,12 @@ public enum SpringCode implements Condition {
             "the replaced library is still on the class path, but its handlers, meters and context miss guarded calls",
             "library location",
             "migrate the code that uses it, also in starters, and exclude it unless a framework needs it"),
+    SPRING_DEFAULT_BULKHEAD(
+            "config",
+            WARN,
+            "concurrent calls of Spring Cloud are limited, although no setting asks for it",
+            "group limit",
+            "set spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled to false, or to true to keep the limit"),
     SPRING_REFRESH_REJECTED(
             "config", ERROR, "refreshed settings rejected, the previous ones stay in force", "reason", "");
 

@@ -7,23 +7,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
 
 /** Blocking calls have Spring Cloud's default bulkhead unless a setting turns it off. */
+@ExtendWith(OutputCaptureExtension.class)
 class CloudDefaultBulkheadTest {
     private static final int CAPACITY = Runtime.getRuntime().availableProcessors() + 100;
 
     @ParameterizedTest
     @CsvSource({
-        "other=true, 5",
-        "spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled=false, 0",
-        "spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled=true, 5"
+        "other=true, 5, true",
+        "spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled=false, 0, false",
+        "spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled=true, 5, false"
     })
-    void callsBeyondTheDefaultCapacity_areRejectedUnlessBulkheadsAreOff(String setting, int rejected) {
+    void callsBeyondTheDefaultCapacity_areRejectedUnlessBulkheadsAreOff(
+            String setting, int rejected, boolean warned, CapturedOutput log) {
         new ApplicationContextRunner()
                 .withConfiguration(
                         AutoConfigurations.of(ReknitAutoConfiguration.class, ReknitCloudAutoConfiguration.class))
@@ -38,6 +43,8 @@ class CloudDefaultBulkheadTest {
                         .filteredOn(each -> !each.equals("ok"))
                         .hasSize(rejected)
                         .allMatch(BulkheadException.class::isInstance));
+        assertThat(log.getAll().contains("code=SPRING_DEFAULT_BULKHEAD group=crowded"))
+                .isEqualTo(warned);
     }
 
     private static List<Object> callAtOnce(CircuitBreaker breaker, int count) throws InterruptedException {

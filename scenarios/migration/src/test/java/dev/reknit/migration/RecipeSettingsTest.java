@@ -14,15 +14,17 @@ class RecipeSettingsTest {
 
     private final Project project = new Project()
             .text("", "build.gradle", "")
-            .classPath("org.springframework.web.servlet.DispatcherServlet")
-            .java("", "main", "@io.github.resilience4j.bulkhead.annotation.Bulkhead(name = \"a\") class Stock {}")
+            .classPath(
+                    "org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JConfigBuilder",
+                    "io.github.resilience4j.bulkhead.Bulkhead")
             .java("", "main", "@org.springframework.boot.autoconfigure.SpringBootApplication class Shop {}");
 
     @Test
-    void valueInYaml_isNotOverridden() {
+    void bulkheadsThatYamlTurnsOff_stayOff() {
         project.text("", "src/main/resources/application.yml", """
-                reknit.web:
-                  rejections: true
+                spring.cloud:
+                  circuit-breaker.bulkhead.resilience4j:
+                    enabled: false
                 """);
 
         assertThat(project.migrate(RESILIENCE4J)).doesNotContainKey(SETTINGS);
@@ -36,6 +38,6 @@ class RecipeSettingsTest {
 
         assertThat(changed).doesNotContainKey(SETTINGS);
         assertThat(changed.get("src/main/resources/config/application.properties"))
-                .contains("reknit.web.rejections = false");
+                .contains("spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled = true");
     }
 }

@@ -105,6 +105,7 @@ public final class BuildSurvey {
                 if (classPath.cloudFactory()) {
                     needs.marks.add(ReviewMark.CLOUD_THREAD_POOL);
                 }
+                needs.hadCloudFactory = classPath.cloudFactory();
                 needs.withoutCloudBulkheads = classPath.cloudFactory() && !classPath.bulkhead();
                 if (classPath.reactor()) {
                     needs.hadReactorOperators = true;

@@ -34,6 +34,11 @@ public final class MigrateBuild extends MigrationStep {
             "Spring Cloud had no bulkheads here, because resilience4j-bulkhead was not on the class path.",
             "spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled",
             "false");
+    private static final Addition BULKHEADS = new Addition(
+            OF_SPRING,
+            "Spring Cloud limited concurrent calls here, because resilience4j-bulkhead was on the class path.",
+            NO_BULKHEADS.key(),
+            "true");
     private static final Addition FORMER_STATUS = new Addition(
             OF_SPRING,
             "An unhandled rejection is answered with 500, as before. Remove this to answer with 503 or 429.",
@@ -160,6 +165,8 @@ public final class MigrateBuild extends MigrationStep {
         }
         if (survey.hadNoCloudBulkheads(module, needs)) {
             additions.add(NO_BULKHEADS);
+        } else if (needs.hadCloudFactory && !BULKHEADS.isSetIn(module, survey)) {
+            additions.add(BULKHEADS);
         }
         if (survey.answersRejections(needs) && !FORMER_STATUS.isSetIn(module, survey)) {
             additions.add(FORMER_STATUS);

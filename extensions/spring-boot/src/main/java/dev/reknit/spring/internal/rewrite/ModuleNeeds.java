@@ -35,6 +35,9 @@ final class ModuleNeeds {
     /** Whether this is an application that is compiled with Spring MVC or WebFlux. */
     boolean isWebApplication;
 
+    /** Whether this is an application that is compiled with Spring Cloud's factory. */
+    boolean hadCloudFactory;
+
     /** Whether this is an application that is compiled with Spring Cloud's factory, but without bulkheads. */
     boolean withoutCloudBulkheads;
 
@@ -63,6 +66,7 @@ final class ModuleNeeds {
         weavesMain |= other.weavesMain;
         weavesTests |= other.weavesTests;
         isWebApplication |= other.isWebApplication;
+        hadCloudFactory |= other.hadCloudFactory;
         withoutCloudBulkheads |= other.withoutCloudBulkheads;
         hadReactorOperators |= other.hadReactorOperators;
         hasMainSources |= other.hasMainSources;
