@@ -192,7 +192,9 @@ public final class Node implements AutoCloseable {
                 new AppendReplies(new Backtracking(this::division), new DurableAcknowledgements(this::isDurable));
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (builder, types) -> service.serve(as, builder).intercept(replies));
+                parameters,
+                (builder, types) ->
+                        service.serve(as, builder).intercept(replies).intercept(new NewcomerVotes(this::division)));
         if (settings.tls() != null) {
             GrpcConfigKeys.TLS.setConf(parameters, settings.tls().config());
         }
