@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * @param slow the classes or packages that only {@code -Pslow} runs
  */
 record AcceptedDifferences(List<Entry> failing, List<Entry> uncompilable, List<Entry> slow) {
-    private static final Pattern GROUP = Pattern.compile("(corrected|wording|break|kept|internal|slow): \\S.*");
+    private static final Pattern GROUP =
+            Pattern.compile("(corrected|wording|break|break to protect data|kept|internal|slow): \\S.*");
     private static final Pattern ENTRY = Pattern.compile(" +((?:[0-9a-f]{7,} )+)(\\S+)(?: \\| (\\S.*))?");
 
     /**
@@ -43,7 +44,7 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> uncompilable, List<E
         }
     }
 
-    /** Reads the entries in the folder {@code api}. A break of the last release is rejected. */
+    /** Reads the entries in the folder {@code api}. A break of the last release is rejected, unless it protects data. */
     static AcceptedDifferences read(Path api, String release) throws IOException {
         Path file = api.resolve("differences.txt");
         boolean isLast = Files.readString(api.resolve("releases.txt")).strip().endsWith(release);
