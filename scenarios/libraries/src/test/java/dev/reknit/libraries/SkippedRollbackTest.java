@@ -35,17 +35,27 @@ class SkippedRollbackTest {
                                 shop.add();
                                 fail(shop.first(), 5, () -> { });
                                 fail(shop.first(), 0, shop::add);
+                                fail(shop.first(), 0, shop::payFirst);
+                                fail(shop.first(), 0, () -> shop.pay(shop.first()));
+                                System.err.println("only correct calls so far");
                                 fail(shop.first(), 7, shop::add);
                             }
                         }
                         @Checkpointed class Shop {
                             private final List<Order> orders = new ArrayList<>();
                             @Journaled void add() { orders.add(new Order()); }
+                            @Journaled void pay(Order order) { order.pay(1); }
+                            @Journaled void payFirst() { orders.get(0).pay(1); }
                             Order first() { return orders.get(0); }
                         }
                         """);
 
-        assertThat(project.runDespiteErrors("com.acme.Main")).containsExactly("0", "0", "7");
-        assertThat(project.log()).containsOnlyOnce("PART_NOT_ROLLED_BACK").contains("class=org.parts.Order");
+        assertThat(project.runDespiteErrors("com.acme.Main")).containsExactly("0", "0", "1", "2", "9");
+        assertThat(project.log())
+                .containsOnlyOnce("PART_NOT_ROLLED_BACK")
+                .containsSubsequence(
+                        "PART_USED_CONCURRENTLY",
+                        "only correct calls so far",
+                        "PART_NOT_ROLLED_BACK class=org.parts.Order");
     }
 }

@@ -120,6 +120,7 @@ abstract class CopyingScope extends Scope {
         if (known != null && known.contains(object)) {
             log.interim().metAgain(object);
         } else if (opening ? !Libraries.isCopiedOnUse(object, listener()) : !(object instanceof Iterator)) {
+            StateParts.usedUnderLock(object);
             Capture capture = capture(Objects.requireNonNull(plan));
             capture.reached(object, receiver());
             finish(capture);

@@ -66,6 +66,13 @@ final class PartOwners {
         return all;
     }
 
+    /** Returns the owner that has most recently acquired a part; null if there is none. */
+    static @Nullable StateParts newest(Object part) {
+        Map<Object, Owners> known = all;
+        Owners owners = known == null ? null : known.get(part);
+        return owners == null ? null : owners.newest.get();
+    }
+
     /** Returns the owners of a part, the newest first; none if this thread has locked one of them. */
     static List<StateParts> unlocked(Object part) {
         Map<Object, Owners> known = all;

@@ -159,7 +159,9 @@ final class ScopeTouches {
             each.restoreIdentity();
             if (each.reported || Touch.differs(each.before)) {
                 UnlockedUse use = each.unlocked;
-                if (use != null && !each.reported) {
+                if (use == null) {
+                    StateParts.usedUnderLock(each.object);
+                } else if (!each.reported) {
                     log.afterwards(() -> use.owner().watch(each.object));
                 }
                 TouchUndo.append(each, log);

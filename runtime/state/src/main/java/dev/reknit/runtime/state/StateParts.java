@@ -33,7 +33,7 @@ public abstract class StateParts {
     private boolean assumedOutside;
     private boolean joined;
     private PartOwners.@Nullable Owners asOwner;
-    private @Nullable Map<Object, UnlockedUse.Users> unlockedUsers;
+    private volatile @Nullable Map<Object, UnlockedUse.Users> unlockedUsers;
 
     /** Whether an object belongs to a state. The constants are in increasing order of certainty that it belongs. */
     enum Membership {
@@ -125,6 +125,20 @@ public abstract class StateParts {
         Map<Object, UnlockedUse.Users> users = unlockedUsers();
         synchronized (users) {
             return users.containsKey(part);
+        }
+    }
+
+    /** Notifies the calls that use a part without the lock that a call with the lock may have changed it. */
+    static void usedUnderLock(Object part) {
+        StateParts owner = PartOwners.newest(part);
+        Map<Object, UnlockedUse.Users> running = owner == null ? null : owner.unlockedUsers;
+        if (running != null) {
+            synchronized (running) {
+                UnlockedUse.Users users = running.get(part);
+                if (users != null) {
+                    users.usedUnderLock();
+                }
+            }
         }
     }
 

@@ -29,6 +29,13 @@ final class UnlockedUse {
         private final Thread first = Thread.currentThread();
         private int count;
         private boolean areConcurrent;
+
+        /** Whether another thread may have changed the part under the lock. This only selects the event to log. */
+        private boolean isUsedUnderLock;
+
+        void usedUnderLock() {
+            isUsedUnderLock |= first != Thread.currentThread();
+        }
     }
 
     UnlockedUse(StateParts owner, InstanceLock lock) {
@@ -65,8 +72,9 @@ final class UnlockedUse {
     void reportNotRestored(Object part) {
         if (!isReported) {
             isReported = true;
-            RuntimeCode code =
-                    hasOtherUsers(part) ? RuntimeCode.PART_USED_CONCURRENTLY : RuntimeCode.PART_NOT_ROLLED_BACK;
+            RuntimeCode code = hasOtherUsers(part) || isUsedUnderLock(part)
+                    ? RuntimeCode.PART_USED_CONCURRENTLY
+                    : RuntimeCode.PART_NOT_ROLLED_BACK;
             Environment.current().publish(code.with(part.getClass().getName()));
         }
     }
@@ -74,6 +82,13 @@ final class UnlockedUse {
     /** Returns whether another call may have changed a part since, so that its copy must not be restored. */
     boolean isOverlapped(Object part) {
         return !wasIdle || lock.calls() - calls > (lock.isHeldByCurrentThread() ? 1 : 0) || hasOtherUsers(part);
+    }
+
+    private boolean isUsedUnderLock(Object part) {
+        synchronized (running) {
+            Users users = running.get(part);
+            return users != null && users.isUsedUnderLock;
+        }
     }
 
     private boolean hasOtherUsers(Object part) {
