@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param name the awaited message, or the step that is executing or retried, or that has blocked or failed the run;
  *     otherwise empty. A step that executes in another process is named after a second
- * @param until the end of the sleep, the timeout of the wait for a message, or the time of the next attempt; empty in
- *     {@link ChildRun#await}, which has no timeout
+ * @param until the end of the sleep, the timeout of the wait for a message, or the time of the next attempt. In
+ *     {@link ChildRun#await}, which has no timeout, it is about a thousand years ahead
  * @param completedSteps the names of the steps that have returned, in their order
  * @param unreadMessages the name of each message that the run has not received, oldest first
  */

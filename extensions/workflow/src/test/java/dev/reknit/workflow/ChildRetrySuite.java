@@ -293,7 +293,7 @@ public abstract class ChildRetrySuite extends BatchFixture {
     }
 
     @Test
-    public void waitForAChild_showsOnlyARealTimeout_andThePublishedValueOutlivesTheRun() {
+    public void waitForAChild_alwaysHasAnEnd_andThePublishedValueOutlivesTheRun() {
         WorkflowRun run = startBody(() -> {
             var child = Workflows.startChild(() -> family.quote("s", 2));
             Workflows.publish("asked");
@@ -302,7 +302,7 @@ public abstract class ChildRetrySuite extends BatchFixture {
         });
         assertThat(run.progress().until()).contains(time.instant().plus(HOUR));
         time.advance(HOUR);
-        assertThat(run.progress().until()).isEmpty();
+        assertThat(run.progress().until()).contains(time.instant().plus(Duration.ofDays(365_000)));
         time.advance(Duration.ofDays(3));
         assertThat(Workflows.find("script", "k")).isEmpty();
         assertThat(run.published(String.class)).contains("asked");

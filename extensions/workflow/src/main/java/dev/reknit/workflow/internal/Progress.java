@@ -44,9 +44,7 @@ final class Progress {
             Activity activity = row.owner().isEmpty() ? Activity.QUEUED : Activity.EXECUTING;
             return new RunProgress(activity, step.orElse(""), Optional.empty(), steps, unread);
         }
-        boolean isUnlimited = last.name().equals(StoredRun.RECEIVING + RunStore.Message.INTERNAL)
-                && due - last.time() > Execution.FOREVER_MILLIS / 2;
-        Optional<Instant> until = isUnlimited ? Optional.empty() : Optional.of(Instant.ofEpochMilli(due));
+        Optional<Instant> until = Optional.of(Instant.ofEpochMilli(due));
         return switch (last.kind()) {
             case SLEEP -> new RunProgress(Activity.SLEEPING, "", until, steps, unread);
             case ATTEMPT -> new RunProgress(Activity.RETRYING, last.name(), until, steps, unread);
