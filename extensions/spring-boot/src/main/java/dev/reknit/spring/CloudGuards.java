@@ -12,6 +12,7 @@ import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Setting;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.Compatibility;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
@@ -29,31 +30,44 @@ import java.util.stream.Stream;
 final class CloudGuards {
     private static final List<Class<? extends Annotation>> POLICIES =
             List.of(CircuitBreaker.class, Timeout.class, Retry.class, Bulkhead.class, RateLimit.class);
-    private static volatile Current current = new Current(Resilience4jCloud.DEFAULTS, new ConcurrentHashMap<>());
+    private static volatile Current current = new Current(Resilience4jCloud.DEFAULTS);
 
     /** A breaker that the application has asked a factory for. */
     record Id(String name, String group, boolean reactive) {}
 
-    private record Current(Resilience4jCloud imported, Map<Id, Guard> guards) {}
+    private record Current(Resilience4jCloud imported, Map<Id, Guard> guards, Map<Id, Event> advice) {
+        Current(Resilience4jCloud imported) {
+            this(imported, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+        }
+    }
 
     private CloudGuards() {}
 
     static Guard of(Id id) {
         Current now = current;
         Guard known = now.guards.get(id);
-        return known != null ? known : now.guards.computeIfAbsent(id, absent -> create(id, now.imported));
+        return known != null ? known : now.guards.computeIfAbsent(id, absent -> create(id, now));
+    }
+
+    /** Logs the remedy at the first rejection of an id whose bulkhead no setting asks for. */
+    static void rejected(Id id) {
+        Event advice = current.advice.remove(id);
+        if (advice != null) {
+            Environment.system().publish(advice);
+        }
     }
 
     /** Applies changed settings, which may add or remove a policy. The remaining policies keep their state. */
     static void reconfigure(Resilience4jCloud imported) {
-        current = new Current(imported, new ConcurrentHashMap<>());
+        current = new Current(imported);
     }
 
     static boolean followsResilience4j() {
         return Resilience4jSettings.compatibility(Environment.system(), null) == Compatibility.RESILIENCE4J;
     }
 
-    private static Guard create(Id id, Resilience4jCloud imported) {
+    private static Guard create(Id id, Current now) {
+        Resilience4jCloud imported = now.imported;
         boolean follows = followsResilience4j();
         String place = place(id.name);
         List<PolicySettings<?>> policies = new ArrayList<>();
@@ -66,7 +80,8 @@ final class CloudGuards {
         }
         // Spring Cloud's time limit begins when its bulkhead has admitted the call.
         boolean ownBulkhead = isSet(place, Bulkhead.class);
-        PolicySettings<Bulkhead> bulkhead = follows && !ownBulkhead ? imported.bulkhead(id) : null;
+        PolicySettings<Bulkhead> bulkhead =
+                follows && !ownBulkhead ? imported.bulkhead(id, advice -> now.advice.put(id, advice)) : null;
         if (bulkhead != null) {
             policies.add(bulkhead);
         }

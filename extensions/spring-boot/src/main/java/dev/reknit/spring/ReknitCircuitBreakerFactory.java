@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.runtime.Guard;
 import dev.reknit.spring.CloudGuards.Id;
@@ -72,6 +73,9 @@ public final class ReknitCircuitBreakerFactory
             public <T> T run(Supplier<T> call, Function<Throwable, T> fallback) {
                 try {
                     return guard.get().call(call::get);
+                } catch (BulkheadException rejection) {
+                    CloudGuards.rejected(asked);
+                    return fallback.apply(rejection);
                 } catch (Exception failure) { // Feign and Kotlin also throw checked exceptions.
                     return fallback.apply(failure);
                 } catch (Error error) {

@@ -9,14 +9,15 @@ import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
-import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.config.Setting;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.spring.CloudGuards.Id;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -97,9 +98,13 @@ record Resilience4jCloud(
                 .importedAs(name);
     }
 
-    /** Returns the bulkhead of an id's group; null if it has none. A call that times out frees its place at once. */
+    /**
+     * Returns the bulkhead of an id's group; null if it has none. A call that times out frees its place at once.
+     *
+     * @param advice receives the event to log if a bulkhead that no setting asks for rejects a call
+     */
     @Nullable
-    PolicySettings<Bulkhead> bulkhead(Id id) {
+    PolicySettings<Bulkhead> bulkhead(Id id, Consumer<Event> advice) {
         if (!bulkheads) {
             return null;
         }
@@ -118,7 +123,7 @@ record Resilience4jCloud(
         int capacity = Runtime.getRuntime().availableProcessors() + Resilience4jTranslation.POOL_QUEUE;
         // It existed only with an optional module, and without the setting it is unknown whether that was present.
         if (!bulkheadsDeclared) {
-            Environment.system().publish(SpringCode.SPRING_DEFAULT_BULKHEAD.with(group, capacity));
+            advice.accept(SpringCode.SPRING_DEFAULT_BULKHEAD.with(group, capacity));
         }
         return bulkhead.with(Bulkhead::value, capacity).with(Bulkhead::maxWait, 0L);
     }
