@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares a shared store with plain rows on PostgreSQL, with and without routing by key, in about two minutes.
+# Compares a shared store with plain rows on PostgreSQL, with and without routing by key, in about four minutes.
 # Build first: mvn package -Pjars -pl benchmarks -am
 set -euo pipefail
 cd "$(dirname "$0")"

@@ -12,6 +12,8 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.samples.postgres.PostgresServer;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +35,11 @@ public final class SharedStoreBenchmark {
     private static final int INSTANCES = 3;
     private static final int ACCOUNTS = 4;
     private static final long TURN_NANOS = 1_000_000_000;
-    private static final int WARM_TURNS = 4;
+    private static final int MAX_WARM_UP_ROUNDS = 20;
+
+    /** The JIT has settled when it compiles for less than this in an average turn. */
+    private static final long SETTLED_MILLIS = 50;
+
     private static final String ROW = "insert into ledger values (1)";
     private static final String DEPOSIT = "update account set cents = cents + ? where id = ?";
 
@@ -126,14 +132,27 @@ public final class SharedStoreBenchmark {
                             + " cents bigint); insert into account select generate_series(0, 99), 0");
             List<Contender> contenders = contenders();
             double[][] rates = new double[contenders.size()][turns];
-            for (int turn = -WARM_TURNS; turn < turns; turn++) {
+            System.out.println("rounds of warm-up: " + warmUp(contenders, instances));
+            for (int turn = 0; turn < turns; turn++) {
                 for (int i = 0; i < contenders.size(); i++) {
-                    rates[i][Math.max(0, turn)] = turn(contenders.get(i), instances);
+                    rates[i][turn] = turn(contenders.get(i), instances);
                 }
             }
             print(contenders, rates);
             instances.forEach(Instance::close);
         }
+    }
+
+    /** Gives all contenders turns until the JIT has settled, and returns the number of rounds. */
+    private static int warmUp(List<Contender> contenders, List<Instance> instances) {
+        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+        int rounds = 0;
+        for (int quiet = 0; quiet < 2 && rounds < MAX_WARM_UP_ROUNDS; rounds++) {
+            long before = compiler.getTotalCompilationTime();
+            contenders.forEach(each -> turn(each, instances));
+            quiet = compiler.getTotalCompilationTime() - before < SETTLED_MILLIS * contenders.size() ? quiet + 1 : 0;
+        }
+        return rounds;
     }
 
     /** Returns the contenders in pairs: one uses plain rows, and the other uses durable objects. */
