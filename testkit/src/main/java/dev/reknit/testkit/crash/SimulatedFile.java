@@ -50,6 +50,11 @@ final class SimulatedFile implements DataFile {
     }
 
     @Override
+    public boolean prepareDirectCommits(String current) {
+        return true;
+    }
+
+    @Override
     public void truncate(long size) throws IOException {
         synchronized (disk) {
             begin("truncate to " + size + " bytes ");

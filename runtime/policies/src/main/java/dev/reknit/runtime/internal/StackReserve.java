@@ -68,6 +68,16 @@ public final class StackReserve {
         }
     }
 
+    /** Returns whether the stack has the reserve, for work that another thread can do instead. */
+    public static boolean isAvailable() {
+        try {
+            long unused = descend(FRAMES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
+            return true;
+        } catch (StackOverflowError exhausted) {
+            return false;
+        }
+    }
+
     /**
      * Recurses to consume stack space. The arguments stay live across the recursive call, so that a compiled frame is
      * nearly as large as an interpreted frame.

@@ -60,10 +60,14 @@ final class Batch {
     void begin(long sequence) {
         first = sequence;
         next = sequence;
-        if (buffer.capacity() > keptBytes) {
+        if (isOversized()) {
             buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
         }
         buffer.clear();
+    }
+
+    boolean isOversized() {
+        return buffer.capacity() > keptBytes;
     }
 
     /** Adds a record with unencoded data, and returns its number. */

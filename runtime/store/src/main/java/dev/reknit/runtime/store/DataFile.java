@@ -38,6 +38,18 @@ public interface DataFile extends AutoCloseable {
         force();
     }
 
+    /**
+     * Prepares this journal segment to be written and fsynced by the application's threads, which saves a lone caller
+     * the hand-off to the writer thread. Only a file whose operations need no other thread gains from that. The file is
+     * not renamed afterwards.
+     *
+     * @param name the current name of the file
+     * @return false, as by default, if only the writer thread is to commit
+     */
+    default boolean prepareDirectCommits(String name) {
+        return false;
+    }
+
     /** Truncates the file to {@code size} bytes; a shorter file is unchanged. */
     void truncate(long size) throws IOException;
 

@@ -3,34 +3,51 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file on a disk.
  *
- * <p>A {@code FileChannel} closes when its thread is interrupted, so operations run on uninterruptible threads. A
- * {@code RandomAccessFile} stays open, but it also fsyncs the modification time, and copies through the heap.
+ * <p>A {@code FileChannel} closes when its thread is interrupted, so operations run on uninterruptible threads. The
+ * exception is a caller's own commit to the journal, which uses an {@link UninterruptibleFile}.
  */
 final class DiskFile implements DataFile {
     private final FileChannel channel;
-    private final IoThread.Action beforeChange;
-    private final IoThread.Action afterForce;
+    private final @Nullable DiskFolder folder;
+    private volatile @Nullable UninterruptibleFile direct;
 
     /**
      * Wraps an open file.
      *
-     * @param beforeChange runs before each write, and prevents the write if it throws
-     * @param afterForce runs after each fsync, and fails the fsync if it throws
+     * @param folder whose lock is verified before each write and after each fsync; null for a file that is only read
      */
-    DiskFile(FileChannel channel, IoThread.Action beforeChange, IoThread.Action afterForce) {
+    DiskFile(FileChannel channel, @Nullable DiskFolder folder) {
         this.channel = channel;
-        this.beforeChange = beforeChange;
-        this.afterForce = afterForce;
+        this.folder = folder;
+    }
+
+    @Override
+    public boolean prepareDirectCommits(String name) {
+        if (direct == null) {
+            direct = lockedFolder().openUninterruptible(name);
+        }
+        return direct != null;
+    }
+
+    private DiskFolder lockedFolder() {
+        return Objects.requireNonNull(folder, "the file is read-only");
     }
 
     @Override
     public void write(long position, ByteBuffer data) throws IOException {
+        if (direct != null && !IoThread.isCurrent()) {
+            lockedFolder().checkHeld();
+            direct.write(position, data);
+            return;
+        }
         IoThread.run(() -> {
-            beforeChange.run();
+            lockedFolder().checkHeld();
             long at = position;
             while (data.hasRemaining()) {
                 at += channel.write(data, at);
@@ -61,17 +78,22 @@ final class DiskFile implements DataFile {
 
     @Override
     public void force(Runnable ending) throws IOException {
+        if (direct != null && !IoThread.isCurrent()) {
+            direct.force();
+            lockedFolder().checkStillOurs();
+            return;
+        }
         IoThread.run(() -> {
             channel.force(false);
             ending.run();
-            afterForce.run();
+            lockedFolder().checkStillOurs();
         });
     }
 
     @Override
     public void truncate(long size) throws IOException {
         IoThread.run(() -> {
-            beforeChange.run();
+            lockedFolder().checkHeld();
             channel.truncate(size);
         });
     }
@@ -83,6 +105,8 @@ final class DiskFile implements DataFile {
 
     @Override
     public void close() throws IOException {
-        IoThread.run(channel::close);
+        try (UninterruptibleFile alsoClosed = direct) {
+            IoThread.run(channel::close);
+        }
     }
 }

@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A folder on a disk, locked against other processes and other openers in this one. On POSIX systems, only the owner
@@ -98,14 +99,37 @@ public final class DiskFolder implements Folder {
             lock.checkHeld();
             return openOwners(path.resolve(name), options);
         });
-        return new DiskFile(channel, lock::checkHeld, this::checkStillOurs);
+        return new DiskFile(channel, this);
+    }
+
+    /**
+     * Opens a file for the application's threads, or returns null if they have to use an {@link IoThread}. On Windows,
+     * an open {@code RandomAccessFile} would prevent the deletion of the folder. Under a security manager, a caller may
+     * lack the permission to verify the lock.
+     */
+    @SuppressWarnings("removal")
+    @Nullable
+    UninterruptibleFile openUninterruptible(String name) {
+        if (!POSIX || !path.getFileSystem().equals(FileSystems.getDefault()) || System.getSecurityManager() != null) {
+            return null;
+        }
+        try {
+            lock.prepareDirectChecks();
+            return new UninterruptibleFile(path.resolve(name));
+        } catch (IOException | UnsupportedOperationException noFurtherDescriptor) {
+            return null;
+        }
+    }
+
+    void checkHeld() throws IOException {
+        lock.checkHeld();
     }
 
     /**
      * Throws if this process no longer holds the folder. Runs after each fsync, because writes to the open files of a
      * deleted folder are lost although fsync succeeds, and because another process may have taken over the folder.
      */
-    private void checkStillOurs() throws IOException {
+    void checkStillOurs() throws IOException {
         lock.checkThere();
         lock.checkHeld();
     }

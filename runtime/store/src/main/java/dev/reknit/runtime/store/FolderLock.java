@@ -59,6 +59,13 @@ final class FolderLock {
     @GuardedBy("HELD")
     private boolean released;
 
+    /** Reads the file on interruptible threads. Closing it would release the lock, so it is open until the release. */
+    @GuardedBy("this")
+    private @Nullable SeekingFile direct;
+
+    @GuardedBy("this")
+    private final ByteBuffer directText = ByteBuffer.allocate(LONGEST_HOLDER);
+
     private FolderLock(Path folder, FileChannel channel, FolderHolder holder) {
         this.folder = folder;
         this.channel = channel;
@@ -149,9 +156,26 @@ final class FolderLock {
         return key == null ? null : key.toString();
     }
 
+    /** Allows {@link #checkHeld} on threads other than an {@link IoThread}. */
+    synchronized void prepareDirectChecks() throws IOException {
+        if (direct == null && channel.isOpen()) {
+            direct = new SeekingFile(folder.resolve(NAME));
+        }
+    }
+
     /** Throws if another process has taken the folder. */
     void checkHeld() throws IOException {
-        ByteBuffer text = bytes(channel);
+        if (IoThread.isCurrent()) {
+            checkHolder(bytes(channel));
+            return;
+        }
+        synchronized (this) {
+            Objects.requireNonNull(direct).read(0, directText.clear());
+            checkHolder(directText.flip());
+        }
+    }
+
+    private void checkHolder(ByteBuffer text) throws IOException {
         if (!text.equals(written)) {
             throw new IOException("the folder is open in another process now, "
                     + FolderHolder.parse(StandardCharsets.UTF_8.decode(text).toString())
@@ -179,12 +203,13 @@ final class FolderLock {
     }
 
     /** Releases the lock. Idempotent. */
-    void release() throws IOException {
+    synchronized void release() throws IOException {
         synchronized (HELD) {
             if (!released) {
                 released = true;
                 HELD.remove(folder);
-                try (channel) {
+                try (channel;
+                        SeekingFile alsoClosed = direct) {
                     if (bytes(channel).equals(written)) {
                         channel.truncate(0);
                     }

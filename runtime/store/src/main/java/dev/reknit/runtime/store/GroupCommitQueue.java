@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * with the first of them, all others would wait for two fsyncs. It therefore waits for as many threads as it expects,
  * for at most a fraction of an fsync. A single thread is never delayed.
  *
- * <p>Waking the writer takes a noticeable part of a fast fsync. While records follow their acknowledgements within one
- * fsync, the writer therefore polls for that long instead of parking.
+ * <p>If only one thread is expected and no batch is in flight, that thread <em>claims</em> the batch, and commits it
+ * instead of the writer. Groups are faster with the writer, which wakes their members while the first ones append.
+ *
+ * <p>Groups and virtual threads still have to wake the writer, which takes a noticeable part of a fast fsync. While
+ * records follow their acknowledgements within one fsync, the writer therefore polls for that long instead of parking.
  */
 final class GroupCommitQueue {
     private static final long NEVER = Long.MAX_VALUE;
@@ -61,6 +64,19 @@ final class GroupCommitQueue {
     /** The writer's deadline, as {@link System#nanoTime} minus {@link #origin}; 0 means immediately. */
     @GuardedBy("lock")
     private long due = NEVER;
+
+    /**
+     * When the parked writer wakes by itself, on the scale of {@link #due}. A claim leaves this unchanged, so that the
+     * later deadlines of the next records need no signal.
+     */
+    @GuardedBy("lock")
+    private long alarm = NEVER;
+
+    /** Whether a batch is being committed. Whoever has set this flag may use the state of the {@link LogWriter}. */
+    private volatile boolean inFlight;
+
+    /** The caller that has claimed a batch, until it has {@linkplain #claimed fetched} the batch. */
+    private volatile @Nullable Thread claimant;
 
     /** The shortest delay in the batch. A later record with an equal or longer delay cannot advance the deadline. */
     @GuardedBy("lock")
@@ -115,9 +131,10 @@ final class GroupCommitQueue {
      * Adds a record, and blocks while the batch is full.
      *
      * @param awaited whether a thread waits for the record; the batch is due once all expected threads are waiting
+     * @param claimable whether this thread may commit a batch; after an awaited record, it must call {@link #claimed}
      * @return the record's number; -1 if the queue is closed
      */
-    long add(int type, RecordWriter data, long delayNanos, boolean awaited) {
+    long add(int type, RecordWriter data, long delayNanos, boolean awaited, Predicate<Batch> claimable) {
         lock();
         try {
             while (filling.bytes() >= mostBytes && !closed && !mayOverflow()) {
@@ -128,7 +145,11 @@ final class GroupCommitQueue {
             }
             long sequence = filling.add(type, data);
             unmarked = true;
-            hastenBy(awaited ? delayOfAwaited(delayNanos) : delayNanos);
+            if (awaited) {
+                claimOrHasten(delayNanos, claimable);
+            } else {
+                hastenBy(delayNanos);
+            }
             return sequence;
         } finally {
             lock.unlock();
@@ -154,9 +175,51 @@ final class GroupCommitQueue {
     }
 
     @GuardedBy("lock")
-    private long delayOfAwaited(long delayNanos) {
-        awaited++;
-        return awaited >= expected ? 0 : Math.max(delayNanos, maxWaitNanos);
+    private void claimOrHasten(long delayNanos, Predicate<Batch> claimable) {
+        if (++awaited < expected) {
+            hastenBy(Math.max(delayNanos, maxWaitNanos));
+        } else if (expected > 1 || inFlight || closed || other.isOversized() || !claimable.test(filling)) {
+            // Recycling an oversized batch allocates, and a caller must not fail once its record has been added.
+            hastenBy(0);
+        } else {
+            swap();
+            claimant = Thread.currentThread();
+        }
+    }
+
+    /** Returns the batch that this thread has just claimed, if any. The thread must commit that batch. */
+    @Nullable
+    Batch claimed() {
+        if (claimant != Thread.currentThread()) {
+            return null;
+        }
+        claimant = null;
+        lock();
+        try {
+            return other;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends the commit of a batch that the writer has taken, without the lock, for which the woken callers contend. */
+    void finishTaken() {
+        inFlight = false;
+    }
+
+    /** Ends the commit of a claimed batch. After a failure, the queue is closed, and its records are never written. */
+    void finishClaimed(boolean succeeded) {
+        lock();
+        try {
+            inFlight = false;
+            if (!succeeded) {
+                untaken = filling.next();
+                fail();
+            }
+            wakeWriterBy(closed ? 0 : due);
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void lock() {
@@ -175,7 +238,7 @@ final class GroupCommitQueue {
      *
      * @throws IllegalArgumentException if no record has that number
      */
-    void await(long sequence, long delayNanos) {
+    void await(long sequence, long delayNanos, Predicate<Batch> claimable) {
         lock();
         try {
             if (sequence >= filling.next()) {
@@ -183,7 +246,7 @@ final class GroupCommitQueue {
                         + "; allowed: up to the last that was appended, " + (filling.next() - 1));
             }
             if (sequence >= untaken) {
-                hastenBy(delayOfAwaited(delayNanos));
+                claimOrHasten(delayNanos, claimable);
             } else {
                 awaitedBefore++;
             }
@@ -231,8 +294,16 @@ final class GroupCommitQueue {
             if (then < due) {
                 due = then;
                 urgent = then == 0;
-                work.signal();
+                wakeWriterBy(then);
             }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void wakeWriterBy(long deadline) {
+        if (deadline < alarm && !inFlight) {
+            alarm = deadline;
+            work.signal();
         }
     }
 
@@ -246,28 +317,34 @@ final class GroupCommitQueue {
         poll(began);
         lock.lock();
         try {
-            while (!isDue() && !closed) {
+            while (inFlight || (!isDue() && !closed)) {
                 park();
             }
             idleNanos = System.nanoTime() - began;
             if (filling.next() == untaken) {
                 return null;
             }
-            Batch taken = filling;
-            filling = other;
-            other = taken;
-            filling.begin(taken.next());
-            untaken = taken.next();
-            due = NEVER;
-            urgent = false;
-            delay = NEVER;
-            awaitedBefore = awaited;
-            awaited = 0;
-            room.signalAll();
-            return taken;
+            swap();
+            return other;
         } finally {
             lock.unlock();
         }
+    }
+
+    @GuardedBy("lock")
+    private void swap() {
+        Batch taken = filling;
+        filling = other;
+        other = taken;
+        filling.begin(taken.next());
+        untaken = taken.next();
+        due = NEVER;
+        urgent = false;
+        delay = NEVER;
+        awaitedBefore = awaited;
+        awaited = 0;
+        inFlight = true;
+        room.signalAll();
     }
 
     private void poll(long began) {
@@ -286,12 +363,16 @@ final class GroupCommitQueue {
 
     @GuardedBy("lock")
     private void park() {
-        if (due == NEVER) {
+        long now = System.nanoTime() - origin;
+        if (alarm <= now) {
+            alarm = inFlight ? NEVER : due;
+        }
+        if (alarm == NEVER) {
             work.awaitUninterruptibly();
             return;
         }
         try {
-            work.await(due - (System.nanoTime() - origin), TimeUnit.NANOSECONDS);
+            work.await(alarm - now, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             throw new AssertionError("the writer's thread cannot be interrupted", e);
         }

@@ -112,10 +112,14 @@ public final class IoThread extends Thread {
      * preserved.
      */
     public static <T> T call(Task<T> task) throws IOException {
-        if (Thread.currentThread() instanceof IoThread) {
+        if (isCurrent()) {
             return task.run();
         }
         return await(begin(task));
+    }
+
+    static boolean isCurrent() {
+        return Thread.currentThread() instanceof IoThread;
     }
 
     /** Starts a task on one of these threads. */

@@ -9,13 +9,14 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A write-ahead log: records numbered from 1 by their position, in the segments of one {@link Folder}. After a crash it
  * has a prefix of the appended records, including all acknowledged ones.
  *
- * <p>Appending encodes the record into a batch in memory. One thread writes the batches, with one fsync each, however
+ * <p>Appending encodes the record into a batch in memory. One thread at a time writes the batches, with one fsync each, however
  * many threads wait for it (group commit: DeWitt et al., "Implementation Techniques for Main Memory Database Systems",
  * SIGMOD 1984). Segments are preallocated, so that an fsync writes no metadata.
  *
@@ -39,6 +40,7 @@ public final class Log implements AutoCloseable {
     private final GroupCommitQueue pending;
     private final Waiters waiters;
     private final LogWriter writer;
+    private final Predicate<Batch> claimable;
     private final Thread thread;
     private final FolderAccess access;
     private final JournalBounds bounds;
@@ -89,6 +91,7 @@ public final class Log implements AutoCloseable {
                     firsts.add(first);
                     access.segmentBegun(first, offsets);
                 });
+        claimable = writer::isClaimable;
         thread = IoThread.create("reknit-log-writer " + folder, writer);
         if (folder instanceof RemoteFolder remote && written instanceof ResumingFolder resuming) {
             remote.onFailure(writer::fail);
@@ -186,7 +189,8 @@ public final class Log implements AutoCloseable {
     public long append(int type, RecordWriter data, Durability durability) {
         Frame.checkType(type);
         boolean awaited = durability != Durability.ASYNC;
-        long position = pending.add(type, data, awaited ? settings.delayNanos(durability) : asyncDelayNanos, awaited);
+        long position = pending.add(
+                type, data, awaited ? settings.delayNanos(durability) : asyncDelayNanos, awaited, claimable);
         if (position < 0) {
             throw ended();
         }
@@ -212,13 +216,14 @@ public final class Log implements AutoCloseable {
     public void awaitDurable(long position, Durability durability) {
         if (waiters.safe() < position) {
             if (durability != Durability.ASYNC) {
-                pending.await(position, settings.delayNanos(durability));
+                pending.await(position, settings.delayNanos(durability), claimable);
             }
             await(position);
         }
     }
 
     private void await(long position) {
+        writer.commitClaimed();
         while (!waiters.await(position)) {
             if (waiters.isEnded()) {
                 throw ended();
@@ -320,7 +325,7 @@ public final class Log implements AutoCloseable {
      */
     public synchronized void erase(RecordEraser eraser) {
         writer.turn();
-        long position = pending.add(Frame.CLOSED, data -> {}, 0, true);
+        long position = pending.add(Frame.CLOSED, data -> {}, 0, true, claimable);
         if (position < 0) {
             throw ended();
         }

@@ -2,7 +2,9 @@ package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.internal.StackReserve;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -13,8 +15,16 @@ import org.jspecify.annotations.Nullable;
  * The writer thread: takes the pending batch, writes and fsyncs it, and only then acknowledges it. One batch is in
  * flight at a time; {@link Frame} explains why recovery relies on that. Another thread preallocates the next segment
  * once the current one is half full.
+ *
+ * <p>Waking this thread, and being woken by it, costs about half as much as a fast fsync. A caller that finds the
+ * journal idle therefore commits a small batch itself. Only the writer thread begins a segment.
  */
 final class LogWriter implements Runnable {
+    /** The largest batch that a caller commits. Unlike the writer thread, a caller has to copy the batch. */
+    private static final int MAX_DIRECT_BYTES = 32 << 10;
+
+    private static final @Nullable Method IS_VIRTUAL = findIsVirtual();
+
     private final Folder folder;
     private final LogSettings settings;
     private final StoreEncryption secrets;
@@ -34,6 +44,7 @@ final class LogWriter implements Runnable {
     private final @Nullable StagedRecords staged;
 
     private Segment segment;
+    private boolean allowsDirectCommits;
     private @Nullable CompletableFuture<DataFile> prepared;
     private long written;
     private long forceNanos;
@@ -71,6 +82,7 @@ final class LogWriter implements Runnable {
         this.preparation = preparation;
         this.born = born;
         this.staged = folder instanceof ResumingFolder ? new StagedRecords(segment, waiters) : null;
+        this.allowsDirectCommits = segment.file().prepareDirectCommits(segment.name());
     }
 
     /** Writes until the log is closed or fails. */
@@ -79,17 +91,60 @@ final class LogWriter implements Runnable {
         try {
             for (Batch batch = pending.take(); batch != null; batch = pending.take()) {
                 if (staged == null) {
-                    commit(batch);
+                    commit(batch, true);
                 } else {
                     commitAfter(staged, batch);
                 }
                 prepareNext();
+                pending.finishTaken();
             }
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
         } finally {
             waiters.end();
             close();
+        }
+    }
+
+    /**
+     * Returns whether the current thread may commit a batch, while no other is in flight. The fsync of a virtual thread
+     * would block its carrier, and a stack overflow within a commit would fail the log.
+     */
+    boolean isClaimable(Batch batch) {
+        try {
+            return allowsDirectCommits
+                    && !turning
+                    && batch.bytes() <= Math.min(MAX_DIRECT_BYTES, segment.room())
+                    && (IS_VIRTUAL == null || !(boolean) IS_VIRTUAL.invoke(Thread.currentThread()))
+                    && StackReserve.isAvailable();
+        } catch (ReflectiveOperationException | VirtualMachineError exhausted) {
+            return false;
+        }
+    }
+
+    private static @Nullable Method findIsVirtual() {
+        try {
+            return Thread.class.getMethod("isVirtual");
+        } catch (NoSuchMethodException olderJava) {
+            return null;
+        }
+    }
+
+    /** Commits the batch that the current thread has claimed, if any. After a failure, the writer thread ends the log. */
+    void commitClaimed() {
+        Batch batch = pending.claimed();
+        if (batch == null) {
+            return;
+        }
+        boolean succeeded = false;
+        try {
+            commit(batch, false);
+            prepareNext();
+            succeeded = true;
+        } catch (IOException | RuntimeException | Error e) {
+            fail(e);
+        } finally {
+            pending.finishClaimed(succeeded);
         }
     }
 
@@ -104,7 +159,7 @@ final class LogWriter implements Runnable {
             tail.committed(() -> {});
         }
         if (!isStaged) {
-            commit(batch);
+            commit(batch, true);
             earlier.continueIn(segment);
         }
     }
@@ -124,11 +179,11 @@ final class LogWriter implements Runnable {
      * Writes and fsyncs a batch. That usually takes one write and one fsync, plus one of each for every further segment
      * that the batch needs.
      */
-    private void commit(Batch batch) throws IOException {
+    private void commit(Batch batch, boolean mayTurn) throws IOException {
         batch.beginWriting();
         while (!batch.isWritten()) {
             long before = batch.written();
-            segment.write(batch.cut(takeTurning() ? 0 : segment.room()));
+            segment.write(batch.cut(mayTurn && takeTurning() ? 0 : segment.room()));
             written = batch.written();
             if (written > before) {
                 force();
@@ -205,6 +260,7 @@ final class LogWriter implements Runnable {
         FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, id, first, settings.segmentBytes());
         Segment made = Segments.publish(folder, file, header, secrets.cipher(header));
         born.accept(first, made.offsets());
+        allowsDirectCommits = file.prepareDirectCommits(made.name());
         return made;
     }
 

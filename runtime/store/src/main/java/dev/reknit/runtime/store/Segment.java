@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The segment that is currently written to. Used by the writer thread, and by {@link StagedRecords} under its lock. */
+/**
+ * The segment that is currently written to. Used by the thread that commits, and by {@link StagedRecords} under
+ * its lock.
+ */
 final class Segment implements AutoCloseable {
     private final String name;
     private final DataFile file;

@@ -19,7 +19,7 @@
  *   <li>Folders and files: {@code Folder}, {@code DataFile}, {@code DiskFolder}, {@code DiskFile}, {@code SeekingFile},
  *       {@code FolderLock}, {@code FolderHolder}, {@code FolderSync}, {@code FileOwners}, {@code RemoteFolder},
  *       {@code ResumingFolder}, {@code ReadFolder}, {@code ReadFile}, {@code ReadOnlyFolder}, {@code FilePrefix},
- *       {@code PinnedFolder}, {@code SharedFiles}, {@code IoThread}, {@code AtomicFiles}.
+ *       {@code PinnedFolder}, {@code SharedFiles}, {@code IoThread}, {@code UninterruptibleFile}, {@code AtomicFiles}.
  *   <li>The file format: {@code FileHeader}, {@code Frame}, {@code Frames}, {@code Contents}, {@code Checksummed},
  *       {@code Packer}, {@code Zstandard}, {@code ReadAheadBuffer}, {@code RecordCursor}, {@code StoreLayout}.
  *   <li>Writing the journal: {@code Log}, {@code LogSettings}, {@code LogWriter}, {@code GroupCommitQueue},
