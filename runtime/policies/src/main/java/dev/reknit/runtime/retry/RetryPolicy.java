@@ -1,5 +1,6 @@
 package dev.reknit.runtime.retry;
 
+import dev.reknit.FaultToleranceException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.Retry;
@@ -34,6 +35,7 @@ final class RetryPolicy implements Policy {
     private final RetrySettings settings;
     private final BackoffDelays waits;
     private final FailureMatcher matcher;
+    private final RulesOutRetry rulesOutRetry = new RulesOutRetry();
     private final @Nullable Predicate<Object> failureTest;
     private final @Nullable Predicate<Object> ignoreTest;
     private final @Nullable ResultTest again;
@@ -181,17 +183,21 @@ final class RetryPolicy implements Policy {
         return (failureTest == null || run.classification().matches(failureTest, failure))
                 && (ignoreTest == null || !run.classification().matches(ignoreTest, failure))
                 && run.verdict().repeat() != Repeat.NEVER
-                && !(FailureMatcher.isCausedByPolicy(failure)
-                        && FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class))
-                && (intercepted || mayHelp(failure, InterruptedException.class))
-                && mayHelp(failure, RefusedCallException.class);
+                && !FailureMatcher.hasCause(failure, rulesOutRetry);
     }
 
     /**
-     * Returns false if the failure was caused by the given exception type, which is normally not retried, unless
-     * {@code retryOn} lists exactly that type.
+     * Recognizes the causes that are not retried. Listing exactly their type in {@code retryOn} overrides that, except
+     * for an unknown outcome. They are tested together because {@code getCause} is synchronized, and so is slow.
      */
-    private boolean mayHelp(Throwable failure, Class<? extends Throwable> kind) {
-        return !FailureMatcher.isCausedBy(failure, kind) || matcher.lists(kind);
+    private final class RulesOutRetry implements Predicate<Throwable> {
+        @Override
+        public boolean test(Throwable cause) {
+            return (cause instanceof FaultToleranceException && cause instanceof OutcomeUnknownException)
+                    || (cause instanceof InterruptedException
+                            && !intercepted
+                            && !matcher.lists(InterruptedException.class))
+                    || (cause instanceof RefusedCallException && !matcher.lists(RefusedCallException.class));
+        }
     }
 }
