@@ -546,10 +546,10 @@ public final class Classification {
      */
     @Internal
     public void logUnlisted(FailureMatcher lists, Throwable failure, Run run) {
-        List<Listener> log = run.environment().debugLog("retry");
+        List<Listener> log = run.environment().events().debugLog("retry");
         if (!log.isEmpty() && !excludes(lists, failure)) {
             Event event = RuntimeCode.FAILURE_NOT_RETRIED.with(run.method().site(), Redaction.describe(failure));
-            run.environment().deliver(log, event, null, run);
+            run.environment().events().deliver(log, event, null, run);
         }
     }
 

@@ -2,19 +2,12 @@ package dev.reknit.runtime;
 
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Target;
-import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.ExtensionEvent;
-import dev.reknit.runtime.event.JfrListener;
 import dev.reknit.runtime.event.Listener;
-import dev.reknit.runtime.event.Occurrence;
-import dev.reknit.runtime.event.OccurrenceListener;
-import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.event.Slf4jListener;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.ReplanAware;
-import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.metrics.Metrics;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler;
@@ -30,10 +23,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -57,8 +48,6 @@ public final class Environment {
 
     /** The environment of threads without a binding; null for the system environment. */
     private static final AtomicReference<@Nullable Environment> STAND_IN = new AtomicReference<>();
-
-    private static final long LOG_START_SECONDS = 30;
 
     private final Clock clock;
     private final Scheduler scheduler;
@@ -85,17 +74,7 @@ public final class Environment {
     private final List<PlanListener> planListeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> stateListeners = new CopyOnWriteArrayList<>();
 
-    private volatile List<Listener> listeners = List.of();
-
-    /** Whether the log and the flight recorder have yet to be added to the listeners. */
-    private volatile boolean lacksDefaultListeners;
-
-    /** The lock that is held while SLF4J initializes. */
-    private final ReentrantLock logStart = new ReentrantLock();
-
-    /** Whether the stderr listener was removed, possibly before it was added as a default listener. Guarded by this. */
-    private boolean withoutErrorStream;
-
+    private final EventDelivery events;
     private volatile boolean followed;
 
     /** The registrations of {@link #trace}, oldest first. Guarded by this. */
@@ -140,7 +119,7 @@ public final class Environment {
             @Nullable RandomGenerator random,
             @Nullable BiConsumer<Object, Throwable> brokenListeners,
             boolean isSystem) {
-        this.lacksDefaultListeners = isSystem;
+        this.events = new EventDelivery(this, isSystem);
         this.states = new States(isSystem);
         this.clock = clock;
         this.scheduler = scheduler;
@@ -434,7 +413,7 @@ public final class Environment {
     private void traceByLatest() {
         CallTrace.Subscription latest = tracings.isEmpty() ? null : tracings.get(tracings.size() - 1);
         tracing = latest == null || latest.spans() == Tracing.Spans.NONE ? null : latest;
-        setListeners(listeners);
+        updateFollowed();
     }
 
     CallTrace.@Nullable Subscription tracing() {
@@ -587,17 +566,12 @@ public final class Environment {
 
     /** Adds a listener. Listeners receive events in the order in which they were added. */
     public synchronized void add(Listener listener) {
-        List<Listener> more = new ArrayList<>(listeners);
-        more.add(listener);
-        setListeners(more);
+        events.add(listener);
+        updateFollowed();
     }
 
-    private void setListeners(List<Listener> from) {
-        listeners = List.copyOf(from);
-        boolean follows = tracing != null;
-        for (Listener each : listeners) {
-            follows = follows || each.followsAttempts();
-        }
+    private void updateFollowed() {
+        boolean follows = tracing != null || events.followsAttempts();
         if (follows != followed) {
             followed = follows;
             updateFastPaths();
@@ -606,101 +580,13 @@ public final class Environment {
 
     /** Removes a listener. Has no effect if the listener is not registered. */
     public synchronized void remove(Listener listener) {
-        withoutErrorStream |= listener == ErrorStream.INSTANCE;
-        List<Listener> fewer = new ArrayList<>(listeners);
-        fewer.remove(listener);
-        setListeners(fewer);
-    }
-
-    /** Returns the listeners. The first event of the system environment adds the default ones. */
-    private List<Listener> listeners() {
-        if (lacksDefaultListeners) {
-            try {
-                StackReserve.require();
-                addDefaultListeners();
-            } catch (VirtualMachineError noRoom) {
-                // The next event tries again to add the default listeners. The free stack space is checked first,
-                // because a logging library whose initialization overflows the stack stays broken.
-            }
-        }
-        return listeners;
-    }
-
-    /**
-     * Adds the default listeners. The lock is taken only after SLF4J is initialized, since that initialization may run
-     * the application's code.
-     */
-    private void addDefaultListeners() {
-        Listener log = startLog();
-        synchronized (this) {
-            if (lacksDefaultListeners) {
-                List<Listener> all = new ArrayList<>();
-                if (log != null || !withoutErrorStream) {
-                    all.add(log != null ? log : ErrorStream.INSTANCE);
-                }
-                all.add(new JfrListener());
-                all.addAll(listeners);
-                listeners = List.copyOf(all);
-                lacksDefaultListeners = false;
-            }
-        }
-    }
-
-    /**
-     * Starts SLF4J, or waits while another thread does, because SLF4J may drop what is logged meanwhile. The wait is
-     * bounded, because the other thread may need a lock that this one holds.
-     */
-    private @Nullable Listener startLog() {
-        boolean interrupted = Thread.interrupted();
-        boolean locked = false;
-        try {
-            locked = logStart.tryLock(LOG_START_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException meanwhile) {
-            interrupted = true;
-        }
-        try {
-            return applicationLog();
-        } finally {
-            if (locked) {
-                logStart.unlock();
-            }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    /**
-     * Returns the listener that logs to SLF4J; null if SLF4J is missing or fails to start. Such a failure must not
-     * reach the call that publishes the event.
-     */
-    private @Nullable Listener applicationLog() {
-        try {
-            return Slf4jListener.ifPresent().orElse(null);
-        } catch (RuntimeException failure) {
-            ErrorStream.print(RuntimeCode.LISTENER_FAILED.with(Slf4jListener.class.getName(), failure));
-            return null;
-        }
+        events.remove(listener);
+        updateFollowed();
     }
 
     /** Returns whether any listener wants events of a type. Check it before creating an event. */
     public boolean wants(Class<? extends Event> type) {
-        List<Listener> all = listeners();
-        for (int i = 0; i < all.size(); i++) {
-            if (wants(all.get(i), type)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean wants(Listener listener, Class<? extends Event> type) {
-        try {
-            return listener.wants(type);
-        } catch (Throwable failure) {
-            broken(listener, failure);
-            return false;
-        }
+        return events.wants(type);
     }
 
     /** Notifies the listeners. A listener's exception affects neither the caller nor the other listeners. */
@@ -728,47 +614,10 @@ public final class Environment {
                     .get(event.getClass())
                     .count();
         }
-        deliver(listeners(), event, failure, run);
+        events.deliver(events.listeners(), event, failure, run);
     }
 
-    /** Returns the listener of the application log if that has DEBUG enabled for a topic, and otherwise none. */
-    List<Listener> debugLog(String topic) {
-        for (Listener each : listeners()) {
-            if (each instanceof Slf4jListener log && log.isDebugEnabled(topic)) {
-                return List.of(log);
-            }
-        }
-        return List.of();
-    }
-
-    /** Notifies the given listeners. */
-    void deliver(List<Listener> all, Event event, @Nullable Throwable failure, @Nullable Run run) {
-        ListenerFrame current = ListenerFrame.current();
-        ListenerFrame cause = current != null || run == null ? current : run.causedBy();
-        Occurrence occurrence = null;
-        for (int i = 0; i < all.size(); i++) {
-            Listener each = all.get(i);
-            if (ListenerFrame.contains(cause, each) || !wants(each, event.getClass())) {
-                continue;
-            }
-            ListenerFrame.setCurrent(new ListenerFrame(each, cause));
-            try {
-                if (each instanceof OccurrenceListener timed) {
-                    occurrence = occurrence != null ? occurrence : occurrence(event, failure, run);
-                    timed.on(occurrence);
-                } else {
-                    each.on(event);
-                }
-            } catch (Throwable broken) {
-                broken(each, broken);
-            } finally {
-                ListenerFrame.setCurrent(current);
-            }
-        }
-    }
-
-    private Occurrence occurrence(Event event, @Nullable Throwable failure, @Nullable Run run) {
-        long call = run == null ? CallNumbers.ofEvent(event, failure) : run.number();
-        return new Occurrence(event, clock.instant(), call);
+    EventDelivery events() {
+        return events;
     }
 }

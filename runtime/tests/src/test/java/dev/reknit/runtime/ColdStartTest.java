@@ -37,7 +37,7 @@ class ColdStartTest {
 
     /** For a method that only has {@code @Retry}, and succeeds. */
     private static final String WITHOUT_PLAN = """
-            Admission Admission$1 Admission$2 Admission$3 Classification Declared Detour Environment
+            Admission Admission$1 Admission$2 Admission$3 Classification Declared Detour Environment EventDelivery
             Environment$Callbacks FastPaths Gate GuardTarget GuardTarget$Named Guarded LazyConfiguration PerClass Plan
             PolicyFactories PolicyFactory States States$1 States$Table Way event.Event event.Listener event.Site
             internal.SourceProbe internal.StackReserve metrics.Metrics repeat.AttemptMark repeat.FirstAttempts$Effect
@@ -60,7 +60,8 @@ class ColdStartTest {
             internal.IncompleteRuntimeException internal.LazyBean internal.Unloading
             metrics.BreakerMeters metrics.Counter
             metrics.Instrument metrics.InvocationMeters metrics.MeterSet metrics.RetryMeters metrics.RetryMeters$End
-            retry.BackoffDelays retry.RetryFactory retry.RetryNumbers retry.RetryPolicy retry.RetrySettings
+            retry.BackoffDelays retry.RetryFactory retry.RetryNumbers retry.RetryPolicy
+            retry.RetryPolicy$RulesOutRetry retry.RetrySettings
             time.Daemons time.Daemons$Creation time.Nanos view.Viewed ~Backoff ~BreakerScope ~BreakerState
             ~BreakerWindow ~CircuitBreaker ~CircuitBreakerOpenException ~FaultToleranceException
             ~ResultRejectedException ~Retry
