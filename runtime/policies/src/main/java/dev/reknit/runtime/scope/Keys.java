@@ -1,10 +1,9 @@
 package dev.reknit.runtime.scope;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ScalarTypes;
 import java.io.File;
 import java.lang.reflect.Method;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,20 +28,7 @@ public final class Keys {
 
     private static final int MAX_LENGTH = 80;
     private static final Pattern ESCAPE = Pattern.compile("%..");
-    private static final Set<Class<?>> VALUES = Set.of(
-            String.class,
-            Long.class,
-            Integer.class,
-            Short.class,
-            Byte.class,
-            Character.class,
-            Boolean.class,
-            Double.class,
-            Float.class,
-            BigInteger.class,
-            BigDecimal.class,
-            UUID.class,
-            URI.class);
+    private static final Set<Class<?>> VALUES = ScalarTypes.with(URI.class);
 
     private static final ClassValue<Boolean> IMMUTABLE = new ClassValue<>() {
         @Override

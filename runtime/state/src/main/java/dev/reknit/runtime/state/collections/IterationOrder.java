@@ -1,10 +1,9 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.internal.ScalarTypes;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
 import java.lang.reflect.RecordComponent;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
@@ -15,7 +14,6 @@ import java.util.Hashtable;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -34,20 +32,7 @@ public final class IterationOrder {
 
     private static final int DEEPEST_RECORD = 4;
 
-    private static final Set<Class<?>> VALUES = Set.of(
-            String.class,
-            Long.class,
-            Integer.class,
-            Short.class,
-            Byte.class,
-            Character.class,
-            Boolean.class,
-            Double.class,
-            Float.class,
-            BigDecimal.class,
-            BigInteger.class,
-            UUID.class,
-            Date.class);
+    private static final Set<Class<?>> VALUES = ScalarTypes.with(Date.class);
 
     private static final ClassValue<Boolean> HASHED_BY_VALUE = new ClassValue<>() {
         @Override
