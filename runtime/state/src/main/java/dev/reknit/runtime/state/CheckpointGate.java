@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.Atomic;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.GuardedMethod;
@@ -118,11 +120,11 @@ public final class CheckpointGate {
                 && UndoLog.ofThread().mayJoin(self)) {
             listener.joinTransaction(this);
         }
-        return plan.usesPool().get() ? openAfterPools(plan, self, arguments) : LogScope.open(plan, self, arguments);
+        return plan.usesPool().get() ? openAfterPools(plan, self, arguments) : lockAndOpen(plan, self, arguments);
     }
 
     private static Scope openAfterPools(CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
-        return PoolOrder.open(plan.site(), PoolOrder.Call.OTHER, () -> LogScope.open(plan, self, arguments));
+        return PoolOrder.open(plan.site(), PoolOrder.Call.OTHER, () -> lockAndOpen(plan, self, arguments));
     }
 
     /**
@@ -142,7 +144,7 @@ public final class CheckpointGate {
         if (known == null) {
             known = link();
         }
-        return known.isEmpty() ? Scope.UNGUARDED : LogScope.open(known.get(), self, arguments, unit);
+        return known.isEmpty() ? Scope.UNGUARDED : openAtomic(known.get(), self, arguments, unit);
     }
 
     /**
@@ -209,5 +211,87 @@ public final class CheckpointGate {
     /** Names the method for messages. */
     public String describe() {
         return site().toString();
+    }
+
+    /**
+     * Locks the receiver, and opens a scope around a call.
+     *
+     * @throws dev.reknit.StateCaptureException if this is the outermost scope and an object cannot be copied; no scope
+     *     is open then
+     * @throws dev.reknit.CheckpointDeadlockException if waiting for the object's lock would deadlock
+     */
+    private static Scope lockAndOpen(CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
+        UndoLog log = UndoLog.ofThread();
+        if (log.isBusy()) {
+            return Scope.UNGUARDED;
+        }
+        HeldLocks unit = log.unit();
+        InstanceLock lock = InstanceLock.of(self);
+        if (unit != null) {
+            unit.admit(plan.site());
+            unit.retain(self, lock);
+        }
+        int heldBefore = lock.getHoldCount();
+        LogScope scope;
+        try {
+            if (plan.readOnly() && unit == null) {
+                lock.enterToRead(self, plan.site());
+            } else {
+                lock.enter(self, plan.site());
+            }
+            if (unit != null && heldBefore == 0) {
+                lock.holder(unit);
+            }
+            scope = log.open(plan, self, lock);
+            scope.heldBefore = heldBefore;
+        } catch (Throwable failure) {
+            log.notOpened(lock, heldBefore);
+            throw failure;
+        }
+        return scope.opened(plan, self, arguments);
+    }
+
+    /**
+     * Opens a scope around an atomic call. The scope has no lock of its own: the transaction holds all locks.
+     *
+     * @param self null if the method is static
+     * @param unit this thread's transaction, or a new one that ends with this scope
+     * @throws IllegalStateException if the transaction is new, and the rollback of an open scope could undo it
+     */
+    private static Scope openAtomic(
+            CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
+        UndoLog log = UndoLog.ofThread();
+        if (log.isBusy()) {
+            return Scope.UNGUARDED;
+        }
+        unit.limit(plan.lockNanos());
+        boolean isNew = log.unit() != unit;
+        if (isNew) {
+            refuseWithin(log, plan);
+            log.begin(unit);
+        }
+        LogScope scope;
+        try {
+            unit.enter(self, arguments, plan.site());
+            scope = log.open(plan, self, null);
+        } catch (Throwable failure) {
+            if (isNew) {
+                log.ended(true);
+            }
+            throw failure;
+        }
+        return scope.opened(plan, self, arguments);
+    }
+
+    private static void refuseWithin(UndoLog log, CheckpointPlan plan) {
+        if (log.depth() > 0) {
+            CheckpointPlan around = Objects.requireNonNull(log.scope(log.depth() - 1).plan);
+            String why = plan.method().annotation(Atomic.class) != null
+                    ? " is @Atomic and called by " + around.site() + ", which is not"
+                    : " joins the database transaction and is called by " + around.site() + ", which does not";
+            throw new RefusedCallException(plan.site() + why
+                    + ": its rollback would undo a committed transaction. Make that method @Atomic,"
+                    + " too, or call this one from outside");
+        }
     }
 }

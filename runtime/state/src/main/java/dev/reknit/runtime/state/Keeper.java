@@ -4,11 +4,8 @@ import dev.reknit.runtime.internal.Internal;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -572,21 +569,7 @@ public abstract class Keeper {
      */
     static void committed(UndoLog log, int from) {
         if (!ALL.isEmpty() && log.mark() > from) {
-            log.changedSince(from, new ChangedObjects() {
-                @Override
-                public void changed(Object object) {
-                    if (isWatched(object) && isForeign(object, log)) {
-                        written((Marked) object);
-                    }
-                }
-
-                @Override
-                public void changed(Object collection, @Nullable Object key) {
-                    if (isWatched(collection) && isForeign(collection, log)) {
-                        written((Marked) collection, key);
-                    }
-                }
-            });
+            ForeignChanges.reportCommitted(log, from);
         }
     }
 
@@ -601,31 +584,7 @@ public abstract class Keeper {
             return List.of();
         }
         try {
-            List<Runnable> told = new ArrayList<>();
-            Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
-            log.changedSince(from, new ChangedObjects() {
-                @Override
-                public void changed(Object object) {
-                    if (isForeign(object, log)) {
-                        told.add(() -> report((Marked) object));
-                        keepers.add(of(object));
-                    }
-                }
-
-                @Override
-                public void changed(Object collection, @Nullable Object key) {
-                    if (isForeign(collection, log)) {
-                        told.add(() -> report((Marked) collection, key));
-                        keepers.add(of(collection));
-                    }
-                }
-            });
-            for (Keeper each : keepers) {
-                if (each != null) {
-                    log.afterwards(each::takenBack);
-                }
-            }
-            return told;
+            return ForeignChanges.prepareRollback(log, from);
         } catch (VirtualMachineError exhausted) {
             committed(log, from);
             return List.of();
@@ -640,11 +599,8 @@ public abstract class Keeper {
         return object instanceof Marked marked ? find(owner(marked)) : null;
     }
 
-    private static boolean isWatched(Object object) {
-        return object instanceof Marked marked && marked.reknit$mark() < 0;
-    }
-
-    private static boolean isForeign(Object object, UndoLog log) {
+    /** Returns whether an object may belong to a durable object on which this thread has no call or transaction. */
+    static boolean isForeign(Object object, UndoLog log) {
         if (!(object instanceof Marked marked) || marked.reknit$mark() == 0) {
             return false;
         }
@@ -655,17 +611,7 @@ public abstract class Keeper {
         return keeper != null && !log.isIn(keeper);
     }
 
-    private static void report(Marked object) {
-        if (object.reknit$mark() < 0) {
-            written(object);
-        }
-    }
-
-    private static void report(Marked collection, @Nullable Object key) {
-        if (collection.reknit$mark() < 0) {
-            written(collection, key);
-        }
-    }
+    // ---- callbacks for subclasses
 
     /**
      * Called on the first write to an object since it was watched. Runs on the writing thread, under whatever locks
@@ -725,6 +671,8 @@ public abstract class Keeper {
      * no open scope by then. Must not throw.
      */
     protected void takenBack() {}
+
+    // ---- locking and decoding marks
 
     private static Object lock(Object object) {
         return LOCKS[object.getClass().hashCode() & (LOCKS.length - 1)];

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.Atomic;
-import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import java.util.ArrayList;
@@ -22,7 +20,10 @@ final class LogScope extends CopyingScope {
 
     private @Nullable Object self;
     private @Nullable InstanceLock lock;
-    private int heldBefore;
+
+    /** How many times this thread held the lock before the call. Set by the gate that has taken the lock. */
+    int heldBefore;
+
     private int referencesBefore;
     private int arraysBefore;
     private long outerEpoch;
@@ -46,11 +47,9 @@ final class LogScope extends CopyingScope {
     /** The copies of objects that this scope has passed to code without barriers; null until there is one. */
     private @Nullable ScopeTouches touches;
 
-    /** In verification mode, the state that a rollback must restore; otherwise null. */
-    private @Nullable List<DeepCopy> expected;
-
-    /** The error from verifying a rollback, or null. It is thrown when the scope has ended. */
-    private @Nullable AssertionError unverified;
+    /** Null except in verification mode. */
+    @Nullable
+    RollbackCheck check;
 
     /** Null if this is the scope of a call. */
     private @Nullable ScopeSavepoint savepoint;
@@ -62,75 +61,7 @@ final class LogScope extends CopyingScope {
         super(log, depth);
     }
 
-    /**
-     * Opens a scope around a call.
-     *
-     * @throws dev.reknit.StateCaptureException if this is the outermost scope and an object cannot be copied; no scope
-     *     is open then
-     * @throws dev.reknit.CheckpointDeadlockException if waiting for the object's lock would deadlock
-     */
-    static Scope open(CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
-        UndoLog log = UndoLog.ofThread();
-        if (log.isBusy()) {
-            return UNGUARDED;
-        }
-        HeldLocks unit = log.unit();
-        InstanceLock lock = InstanceLock.of(self);
-        if (unit != null) {
-            unit.admit(plan.site());
-            unit.retain(self, lock);
-        }
-        int heldBefore = lock.getHoldCount();
-        LogScope scope;
-        try {
-            if (plan.readOnly() && unit == null) {
-                lock.enterToRead(self, plan.site());
-            } else {
-                lock.enter(self, plan.site());
-            }
-            if (unit != null && heldBefore == 0) {
-                lock.holder(unit);
-            }
-            scope = log.open(plan, self, lock);
-            scope.heldBefore = heldBefore;
-        } catch (Throwable failure) {
-            log.notOpened(lock, heldBefore);
-            throw failure;
-        }
-        return scope.opened(plan, self, arguments);
-    }
-
-    /**
-     * Opens a scope around an atomic call. The scope has no lock of its own: the transaction holds all locks.
-     *
-     * @param self null if the method is static
-     * @param unit this thread's transaction, or a new one that ends with this scope
-     * @throws IllegalStateException if the transaction is new, and the rollback of an open scope could undo it
-     */
-    static Scope open(
-            CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
-        UndoLog log = UndoLog.ofThread();
-        if (log.isBusy()) {
-            return UNGUARDED;
-        }
-        unit.limit(plan.lockNanos());
-        boolean isNew = log.unit() != unit;
-        if (isNew) {
-            refuseWithin(log, plan);
-            log.begin(unit);
-        }
-        LogScope scope;
-        try {
-            unit.enter(self, arguments, plan.site());
-            scope = log.open(plan, self, null);
-        } catch (Throwable failure) {
-            if (isNew) {
-                log.ended(true);
-            }
-            throw failure;
-        }
-        return scope.opened(plan, self, arguments);
-    }
+    // ---- opening
 
     /** Opens the scope of a savepoint. As at the start of a call, it copies the untracked fields of the receivers. */
     static void openSavepoint(UndoLog log, ScopeSavepoint point) {
@@ -138,7 +69,7 @@ final class LogScope extends CopyingScope {
         LogScope scope = log.open(Objects.requireNonNull(around.plan), null, null);
         scope.savepoint = point;
         scope.inherited = around.listener();
-        scope.expected = Verification.isOn() ? new ArrayList<>() : null;
+        scope.check = Verification.isOn() ? new RollbackCheck(scope) : null;
         scope.opening = true;
         try {
             for (int i = 0; i < scope.depth; i++) {
@@ -153,22 +84,12 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    private static void refuseWithin(UndoLog log, CheckpointPlan plan) {
-        if (log.depth() > 0) {
-            CheckpointPlan around = Objects.requireNonNull(log.scope(log.depth() - 1).plan);
-            String why = plan.method().annotation(Atomic.class) != null
-                    ? " is @Atomic and called by " + around.site() + ", which is not"
-                    : " joins the database transaction and is called by " + around.site() + ", which does not";
-            throw new RefusedCallException(plan.site() + why
-                    + ": its rollback would undo a committed transaction. Make that method @Atomic,"
-                    + " too, or call this one from outside");
-        }
-    }
-
-    private Scope opened(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
+    /** Makes the copies that precede the call, and returns this scope. If that fails, the scope is closed. */
+    Scope opened(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         try {
             if (Verification.isOn()) {
-                expect(plan, self, arguments);
+                check = new RollbackCheck(this);
+                check.expect(plan, arguments, lock == null);
             }
             opening = true;
             copyRoots(plan, self, arguments);
@@ -197,27 +118,6 @@ final class LogScope extends CopyingScope {
         return caches;
     }
 
-    /** Copies the state to verify. Enclosing scopes also copy a newly locked durable object, which stays locked. */
-    private void expect(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        List<DeepCopy> copies = new ArrayList<>();
-        expected = copies;
-        if (self != null) {
-            copies.add(Verification.copy(self));
-        }
-        for (int i = 0; log.unit() != null && listener() != null && heldBefore == 0 && i < depth; i++) {
-            List<DeepCopy> outer = log.scope(i).expected;
-            if (outer != null) {
-                outer.addAll(copies);
-            }
-        }
-        for (int i = 0; arguments != null && i < arguments.length; i++) {
-            Object each = arguments[i];
-            if (each != null && (plan.arguments() || (lock == null && each instanceof Tracked))) {
-                copies.add(Verification.copy(each));
-            }
-        }
-    }
-
     /** Resets this instance for a new call. Called by the log. */
     void begin(
             CheckpointPlan plan,
@@ -240,6 +140,8 @@ final class LogScope extends CopyingScope {
         copied = null;
     }
 
+    // ---- copies of objects that were passed to code without write barriers
+
     ScopeTouches touches() {
         if (touches == null) {
             touches = new ScopeTouches(log);
@@ -249,11 +151,6 @@ final class LogScope extends CopyingScope {
 
     int touchCount() {
         return touches == null ? 0 : touches.all().size();
-    }
-
-    @Nullable
-    ScopeSavepoint savepoint() {
-        return savepoint;
     }
 
     boolean hasTouched(Object object) {
@@ -319,10 +216,7 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    @Override
-    public UndoLog log() {
-        return log;
-    }
+    // ---- the outcomes of a call
 
     /** Reports the result if this is the outermost call on the object; an enclosing call has copied other results. */
     @Override
@@ -514,11 +408,8 @@ final class LogScope extends CopyingScope {
     private void forgetCopies() {
         touches = null;
         log.touches().clearSkipped();
-        for (int i = 0; i < depth; i++) {
-            List<DeepCopy> outer = log.scope(i).expected;
-            if (outer != null && expected != null) {
-                outer.removeAll(expected);
-            }
+        if (check != null) {
+            check.withdrawFromEnclosing();
         }
     }
 
@@ -536,6 +427,8 @@ final class LogScope extends CopyingScope {
         }
     }
 
+    // ---- rollback
+
     private void restoreFor(Throwable failure) {
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
@@ -551,8 +444,8 @@ final class LogScope extends CopyingScope {
     private void restore(CheckpointPlan plan, @Nullable Throwable failure) {
         List<RestoreFailure> damages = new ArrayList<>(0);
         int restored = undo(damages, true);
-        if (expected != null) {
-            unverified = Verification.checkRollback(plan.site(), expected, failure);
+        if (check != null) {
+            check.compare(plan, failure);
         }
         if (!damages.isEmpty() && failure != null) {
             RestoreFailure.attach(failure, RestoreFailure.exception(plan.site(), damages));
@@ -627,6 +520,9 @@ final class LogScope extends CopyingScope {
         return depth > 0;
     }
 
+    // ---- closing
+
+    /** Reports committed changes, passes entries and copies to the enclosing scope, and releases the lock. */
     private void end() {
         InstanceLock held = lock;
         boolean isInterim = depth > 0 && log.interim().isBetweenRepeatables();
@@ -674,10 +570,10 @@ final class LogScope extends CopyingScope {
         wrappers = null;
         savepoint = null;
         inherited = null;
-        AssertionError wrong = unverified;
-        if (expected != null) {
-            expected = null;
-            unverified = null;
+        AssertionError wrong = null;
+        if (check != null) {
+            wrong = check.mismatch;
+            check = null;
         }
         log.close(outerEpoch, outerNewborn);
         if (held != null) {
@@ -731,6 +627,8 @@ final class LogScope extends CopyingScope {
         }
         return false;
     }
+
+    // ---- accessors
 
     /** Returns the plan of the call, or null while the scope is closed. */
     @Nullable
@@ -786,5 +684,15 @@ final class LogScope extends CopyingScope {
     /** Returns the epoch of the enclosing scope. */
     long outerEpoch() {
         return outerEpoch;
+    }
+
+    @Nullable
+    ScopeSavepoint savepoint() {
+        return savepoint;
+    }
+
+    @Override
+    public UndoLog log() {
+        return log;
     }
 }

@@ -65,4 +65,19 @@ final class OpenScopes {
         }
         return low;
     }
+
+    /**
+     * Returns whether an open scope belongs to an object whose calls may be replayed. The hash of a replayed command
+     * includes its copies, so the set of copies must not change between releases.
+     */
+    boolean mayBeReplayed() {
+        for (int i = 0; i < depth(); i++) {
+            CommitListener listener = at(i).listener();
+            StateParts parts = listener == null ? null : listener.parts();
+            if (listener != null && (parts == null || parts.replaysCalls())) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

@@ -59,6 +59,7 @@ public final class UndoLog extends EntryStack {
     /** The stamp that an object gets when it is saved: the higher of {@code epoch} and {@code renewed}. */
     private long stamping;
 
+    /** The epoch that {@link #renewEpoch} has generated last. */
     private long renewed;
 
     /** The initial mark of new objects; 0 if no keeper tracks them. */
@@ -96,7 +97,9 @@ public final class UndoLog extends EntryStack {
     /** The number of further class initializers that are running within the initializer that this log serves. */
     private int initializers;
 
+    /** Whether this is the temporary log of {@link #apart}. */
     private boolean isApart;
+
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> afterwards = new ArrayList<>(0);
 
@@ -249,6 +252,8 @@ public final class UndoLog extends EntryStack {
         return log == null ? 0 : log.newborn;
     }
 
+    // ---- journaled calls
+
     /**
      * Marks the innermost scope as that of a call that recovery will replay, until {@link #endRepeatable} or the end of
      * the outermost scope.
@@ -367,7 +372,7 @@ public final class UndoLog extends EntryStack {
     // ---- rollback
 
     /**
-     * Undoes all entries down to a mark. If stack or memory runs out, the entries that were undone are gone from the
+     * Undoes all entries down to a position. If stack or memory runs out, the entries that were undone are gone from the
      * log, and another call can undo the rest.
      *
      * @param damages collects the failures to restore an object
@@ -561,7 +566,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    // ---- deferred tasks, queries and copies
+    // ---- deferred tasks
 
     /**
      * Defers a task until the outermost scope has ended and its lock is released. The task is lost if memory runs out
@@ -602,6 +607,8 @@ public final class UndoLog extends EntryStack {
             tasks.forEach(Runnable::run);
         }
     }
+
+    // ---- queries about the open scopes
 
     /** Returns whether an open scope with this epoch encloses the innermost scope. */
     boolean isOpen(long number) {
@@ -657,6 +664,8 @@ public final class UndoLog extends EntryStack {
         }
         return null;
     }
+
+    // ---- pausing the log, and copying untracked objects
 
     /** Returns whether the state is being copied or restored. */
     boolean isBusy() {
@@ -755,24 +764,9 @@ public final class UndoLog extends EntryStack {
     private void examine(Object object) {
         if (!CopyRules.isCopied(object)) {
             notCopied = object.getClass();
-        } else if (SynchronizedViews.unwrap(object) == object || mayBeReplayed()) {
+        } else if (SynchronizedViews.unwrap(object) == object || scopes.mayBeReplayed()) {
             copy(object);
         }
-    }
-
-    /**
-     * Returns whether an open scope belongs to an object whose calls may be replayed. The hash of a replayed command
-     * includes its copies, so the set of copies must not change between releases.
-     */
-    private boolean mayBeReplayed() {
-        for (int i = 0; i < depth(); i++) {
-            CommitListener listener = scope(i).listener();
-            StateParts parts = listener == null ? null : listener.parts();
-            if (listener != null && (parts == null || parts.replaysCalls())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Like {@link #reach(Object, UndoLog)}, for callers that do not have the log, such as constructors. */

@@ -1,0 +1,82 @@
+package dev.reknit.runtime.state;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the changes that a call has made to the state of a durable object that it has not locked. For example, a
+ * method of a cart may set a field of a product in a durable catalogue. That write is in the {@link UndoLog}, but no
+ * commit of the catalogue reads it there. So this class scans the log, and notifies the catalogue's {@linkplain Keeper
+ * change tracker}.
+ */
+final class ForeignChanges {
+    private ForeignChanges() {}
+
+    /** Reports the changes from a position of the log on. */
+    static void reportCommitted(UndoLog log, int from) {
+        log.changedSince(from, new ChangedObjects() {
+            @Override
+            public void changed(Object object) {
+                if (isWatched(object) && Keeper.isForeign(object, log)) {
+                    Keeper.written((Marked) object);
+                }
+            }
+
+            @Override
+            public void changed(Object collection, @Nullable Object key) {
+                if (isWatched(collection) && Keeper.isForeign(collection, log)) {
+                    Keeper.written((Marked) collection, key);
+                }
+            }
+        });
+    }
+
+    /** Returns the notifications to run after the log has been rolled back to a position. */
+    static List<Runnable> prepareRollback(UndoLog log, int from) {
+        List<Runnable> reports = new ArrayList<>();
+        Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
+        log.changedSince(from, new ChangedObjects() {
+            @Override
+            public void changed(Object object) {
+                if (Keeper.isForeign(object, log)) {
+                    reports.add(() -> report((Marked) object));
+                    keepers.add(Keeper.of(object));
+                }
+            }
+
+            @Override
+            public void changed(Object collection, @Nullable Object key) {
+                if (Keeper.isForeign(collection, log)) {
+                    reports.add(() -> report((Marked) collection, key));
+                    keepers.add(Keeper.of(collection));
+                }
+            }
+        });
+        for (Keeper each : keepers) {
+            if (each != null) {
+                log.afterwards(each::takenBack);
+            }
+        }
+        return reports;
+    }
+
+    private static boolean isWatched(Object object) {
+        return object instanceof Marked marked && marked.reknit$mark() < 0;
+    }
+
+    private static void report(Marked object) {
+        if (object.reknit$mark() < 0) {
+            Keeper.written(object);
+        }
+    }
+
+    private static void report(Marked collection, @Nullable Object key) {
+        if (collection.reknit$mark() < 0) {
+            Keeper.written(collection, key);
+        }
+    }
+}
