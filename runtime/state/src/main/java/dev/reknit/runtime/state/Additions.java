@@ -18,9 +18,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds, by identity, the elements, keys and values that were added to a collection since it was copied. A tracked
- * collection would have reported all of these additions too, and perhaps more. So if two processes report the same
- * number of additions, they report the same additions.
+ * Finds the elements, keys and values that a call has added to an ordinary JDK collection, by comparing the collection
+ * with its earlier copy, by identity. They become part of the {@linkplain WrittenValues hash} that checks a replay.
+ *
+ * <p>In the replaying process, the same collection may be a tracked one. That reports all of these additions too, and
+ * perhaps more. So if two processes report the same number of additions, they report the same additions.
  *
  * @hidden Internal; not part of the API.
  */
@@ -48,12 +50,12 @@ public final class Additions {
     private final Contents now;
 
     /**
-     * The entries of the copy that have no match in the collection, as values by key. The next field, {@code come},
+     * The entries of the copy that have no match in the collection, as values by key. The next field, {@code added},
      * holds the positions of the collection's entries that have no match in the copy.
      */
-    private final Map<@Nullable Object, List<@Nullable Object>> gone = new IdentityHashMap<>(4);
+    private final Map<@Nullable Object, List<@Nullable Object>> removed = new IdentityHashMap<>(4);
 
-    private final List<Integer> come = new ArrayList<>();
+    private final List<Integer> added = new ArrayList<>();
 
     private Additions(Saved<?, ?> copy) {
         before = new Contents(copy);
@@ -83,13 +85,13 @@ public final class Additions {
                 old++;
                 at++;
             } else if (old == before.size() || isAdded(old, at)) {
-                come.add(at++);
+                added.add(at++);
             } else {
-                gone(old++);
+                removed(old++);
             }
         }
-        while (old < before.size() && !come.isEmpty()) {
-            gone(old++);
+        while (old < before.size() && !added.isEmpty()) {
+            removed(old++);
         }
     }
 
@@ -113,14 +115,14 @@ public final class Additions {
                 && before.value(old) == now.value(at);
     }
 
-    private void gone(int old) {
-        gone.computeIfAbsent(before.keys[old], any -> new ArrayList<>(1)).add(before.value(old));
+    private void removed(int old) {
+        removed.computeIfAbsent(before.keys[old], any -> new ArrayList<>(1)).add(before.value(old));
     }
 
     private void report(WrittenValues to, boolean isMap) {
-        for (int at : come) {
+        for (int at : added) {
             Object key = now.keys[at];
-            List<@Nullable Object> had = gone.get(key);
+            List<@Nullable Object> had = removed.get(key);
             if (had == null || had.isEmpty()) {
                 to.given(key);
                 if (isMap) {

@@ -7,7 +7,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 
 /**
- * Rolls back the alternate of a checkpointed method when it fails, or its result is not accepted.
+ * Runs the alternate of a checkpointed method, which {@code @Redundant} calls in its place, as a checkpointed call too.
+ * So its changes are rolled back if it fails, or if its result is not accepted.
  *
  * @hidden Internal; not part of the API.
  */

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.state;
 
 /**
- * How a method's outcome may depend on earlier calls on its object that are not yet durable.
+ * Specifies whether a call waits until the changes that it may have read are durable. A journaled call releases its
+ * object's lock before its record is fsynced, so the next call can see changes that a crash would lose.
  *
  * @hidden Internal; not part of the API.
  */

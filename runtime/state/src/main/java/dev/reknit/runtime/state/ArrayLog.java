@@ -65,7 +65,7 @@ public final class ArrayLog {
         if (!log.arrays().isSaved(array, log.scopeEpoch())) {
             save(array, 0, log, log.arrays().all(array, log.scopeEpoch()));
         }
-        if (array instanceof @Nullable Object[] references && log.arrays().letOut(array, log.scopeEpoch())) {
+        if (array instanceof @Nullable Object[] references && log.arrays().expose(array, log.scopeEpoch())) {
             elements(references, log);
         }
     }

@@ -6,25 +6,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the writes to each array in a thread's open scopes. Elements are logged one by one until the entries take as
- * much memory as a copy; then the array is copied. So the cost is proportional to the writes, and at most a few times
- * that of a copy.
+ * Decides whether a write to an array logs one element or copies the whole array. It counts the writes to each array in
+ * each of a thread's open {@linkplain dev.reknit.runtime.state scopes}. Elements are logged one by one until the
+ * entries take as much memory as a copy; then the array is copied. So the cost is proportional to the writes, and at
+ * most a few times that of a copy.
  */
 final class ArrayMarks {
     /** An array of up to this many elements is copied at once, which is cheaper than counting. */
     private static final int SMALL = 32;
 
     /**
-     * If the table of marks holds more arrays than this, it is replaced instead of cleared, because clearing costs time
+     * If the table holds more arrays than this, it is replaced instead of cleared, because clearing costs time
      * for each slot.
      */
-    private static final int KEPT = 64;
+    private static final int MAX_RETAINED = 64;
 
     /** The approximate size of an element's entry, in bytes. */
     private static final int ENTRY = 32;
 
     private final UndoLog log;
-    private IdentityHashMap<Object, Mark> marks = new IdentityHashMap<>();
+    private IdentityHashMap<Object, Usage> usages = new IdentityHashMap<>();
 
     /** The arrays whose element entries take as much memory as a copy. */
     private final ArrayList<Object> spent = new ArrayList<>(0);
@@ -43,7 +44,8 @@ final class ArrayMarks {
         this.log = log;
     }
 
-    private static final class Mark {
+    /** How much of one array one scope has logged. */
+    private static final class Usage {
         long epoch;
 
         /** How many elements may be logged one by one. */
@@ -55,13 +57,13 @@ final class ArrayMarks {
         /** The epoch in which the array was copied, or {@code Long.MAX_VALUE}. */
         long copiedIn = Long.MAX_VALUE;
 
-        /** The mark of the same array in an enclosing scope, or null. */
-        final @Nullable Mark outer;
+        /** The usage of the same array in an enclosing scope, or null. */
+        final @Nullable Usage outer;
 
         /** The epoch in which the array and its elements were passed to unwoven code, or 0. */
-        long letOut;
+        long exposedIn;
 
-        Mark(long epoch, int budget, @Nullable Mark outer) {
+        Usage(long epoch, int budget, @Nullable Usage outer) {
             this.epoch = epoch;
             this.budget = budget;
             this.outer = outer;
@@ -91,12 +93,12 @@ final class ArrayMarks {
 
     /** Notes the write of one element. */
     Save element(Object array, int length, long epoch) {
-        Mark mark = mark(array, epoch, length <= SMALL ? 0 : (int) ((long) length * size(array) / ENTRY));
-        if (mark.isCopied() || mark.isSpent()) {
-            return whole(mark, array, epoch);
+        Usage usage = usage(array, epoch, length <= SMALL ? 0 : (int) ((long) length * size(array) / ENTRY));
+        if (usage.isCopied() || usage.isSpent()) {
+            return whole(usage, array, epoch);
         }
         saved++;
-        mark.elements++;
+        usage.elements++;
         return Save.ELEMENT;
     }
 
@@ -113,11 +115,11 @@ final class ArrayMarks {
 
     /** Notes that anything in the array may be written. */
     Save all(Object array, long epoch) {
-        return whole(mark(array, epoch, 0), array, epoch);
+        return whole(usage(array, epoch, 0), array, epoch);
     }
 
-    private Save whole(Mark mark, Object array, long epoch) {
-        if (mark.isCopied()) {
+    private Save whole(Usage usage, Object array, long epoch) {
+        if (usage.isCopied()) {
             log.interim().writtenAgain(array);
             remember(array, epoch);
             return Save.NOTHING;
@@ -128,26 +130,26 @@ final class ArrayMarks {
 
     /** Notes that the log now has a full copy of the array. */
     void copied(Object array) {
-        Mark mark = Objects.requireNonNull(marks.get(array));
-        mark.copiedIn = log.scopeEpoch();
-        remember(array, mark.epoch);
+        Usage usage = Objects.requireNonNull(usages.get(array));
+        usage.copiedIn = log.scopeEpoch();
+        remember(array, usage.epoch);
     }
 
     /**
      * Records that the array is passed to unwoven code. Returns whether this is the first time that the array is passed
      * with its current elements.
      */
-    boolean letOut(Object array, long epoch) {
-        Mark mark = mark(array, epoch, 0);
-        boolean first = mark.letOut != epoch;
-        mark.letOut = epoch;
+    boolean expose(Object array, long epoch) {
+        Usage usage = usage(array, epoch, 0);
+        boolean first = usage.exposedIn != epoch;
+        usage.exposedIn = epoch;
         return first;
     }
 
     /** Notes that an array has received elements of unknown origin, which may not have been copied. */
     void filled(Object array) {
-        for (Mark each = marks.get(array); each != null; each = each.outer) {
-            each.letOut = 0;
+        for (Usage each = usages.get(array); each != null; each = each.outer) {
+            each.exposedIn = 0;
         }
     }
 
@@ -157,23 +159,23 @@ final class ArrayMarks {
     }
 
     /**
-     * Transfers an array's mark from the innermost scope, which is ending, to the enclosing scope.
+     * Transfers an array's usage from the innermost scope, which is ending, to the enclosing scope.
      *
      * @return whether the enclosing scope has an older copy
      */
     boolean handOver(Object array, long toEpoch) {
-        Mark mark = marks.get(array);
-        while (mark != null && mark.epoch > log.scopeEpoch()) {
-            mark = mark.outer;
+        Usage usage = usages.get(array);
+        while (usage != null && usage.epoch > log.scopeEpoch()) {
+            usage = usage.outer;
         }
-        if (mark != null && mark.epoch == log.scopeEpoch()) {
-            mark = handOver(mark, toEpoch);
-            marks.put(array, mark);
-            if (mark.isSpent() && mark.elements > 0) {
+        if (usage != null && usage.epoch == log.scopeEpoch()) {
+            usage = handOver(usage, toEpoch);
+            usages.put(array, usage);
+            if (usage.isSpent() && usage.elements > 0) {
                 spent.add(array);
             }
         }
-        return mark != null && mark.epoch == toEpoch && mark.copiedIn < log.scopeEpoch();
+        return usage != null && usage.epoch == toEpoch && usage.copiedIn < log.scopeEpoch();
     }
 
     /**
@@ -186,15 +188,15 @@ final class ArrayMarks {
         }
     }
 
-    private static Mark handOver(Mark mark, long toEpoch) {
-        Mark outer = mark.outer;
+    private static Usage handOver(Usage usage, long toEpoch) {
+        Usage outer = usage.outer;
         if (outer == null || outer.epoch != toEpoch) {
-            mark.epoch = toEpoch;
-            return mark;
+            usage.epoch = toEpoch;
+            return usage;
         }
         if (!outer.isCopied()) {
-            outer.elements += mark.elements;
-            outer.copiedIn = mark.copiedIn;
+            outer.elements += usage.elements;
+            outer.copiedIn = usage.copiedIn;
         }
         return outer;
     }
@@ -204,16 +206,16 @@ final class ArrayMarks {
         wholeIn = epoch;
     }
 
-    private Mark mark(Object array, long epoch, int budget) {
-        Mark mark = marks.get(array);
-        while (mark != null && mark.epoch != epoch && !log.isOpen(mark.epoch)) {
-            mark = mark.outer;
+    private Usage usage(Object array, long epoch, int budget) {
+        Usage usage = usages.get(array);
+        while (usage != null && usage.epoch != epoch && !log.isOpen(usage.epoch)) {
+            usage = usage.outer;
         }
-        if (mark == null || mark.epoch != epoch) {
-            mark = new Mark(epoch, budget, mark);
+        if (usage == null || usage.epoch != epoch) {
+            usage = new Usage(epoch, budget, usage);
         }
-        marks.put(array, mark);
-        return mark;
+        usages.put(array, usage);
+        return usage;
     }
 
     /** Disables the fast path for the next write, even if its array is saved. */
@@ -226,10 +228,10 @@ final class ArrayMarks {
         if (!spent.isEmpty()) {
             spent.clear();
         }
-        if (marks.size() > KEPT) {
-            marks = new IdentityHashMap<>();
-        } else if (!marks.isEmpty()) {
-            marks.clear();
+        if (usages.size() > MAX_RETAINED) {
+            usages = new IdentityHashMap<>();
+        } else if (!usages.isEmpty()) {
+            usages.clear();
         }
     }
 }

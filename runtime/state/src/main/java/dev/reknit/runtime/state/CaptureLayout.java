@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the instances of a class are copied: the codecs that save their contents (none for a shared class), or the reason
- * why they cannot be captured. Immutable.
+ * How the instances of a class are copied for a rollback: the codecs that save their contents, or the reason why they
+ * cannot be copied. A class that needs no copy, such as an immutable one, has no codecs. Immutable.
  *
  * @param refusal the problem and its remedy, worded to follow "it is a X, "; null if the class can be captured
  */

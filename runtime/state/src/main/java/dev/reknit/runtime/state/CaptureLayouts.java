@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
-/** A cache of class layouts, computed with the access rights of one woven class. Thread-safe. */
+/**
+ * Computes and caches how each class is copied for a rollback: its {@link CaptureLayout}. Fields are accessed with the
+ * rights of one woven class. Thread-safe.
+ */
 final class CaptureLayouts {
     private static final MethodHandles.Lookup OWN = MethodHandles.lookup();
 

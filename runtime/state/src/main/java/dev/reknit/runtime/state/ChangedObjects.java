@@ -3,7 +3,8 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the objects that were changed.
+ * A visitor for {@link UndoLog#changedSince}, from which a commit learns which objects, keys and array elements a call
+ * may have changed.
  *
  * @hidden Internal; not part of the API.
  */

@@ -6,8 +6,9 @@ import java.lang.reflect.Modifier;
 import java.util.concurrent.Callable;
 
 /**
- * Recognizes function objects through which unwoven code can reach parts of the state that have not yet been copied on
- * access.
+ * Recognizes lambdas and tasks that capture mutable objects. A library that is given such a function can reach the
+ * state of a durable object through it, and change that state without logging. So the commit of that call
+ * compares the whole state.
  */
 final class Closures {
     private enum Kind {

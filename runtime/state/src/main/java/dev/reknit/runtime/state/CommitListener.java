@@ -5,7 +5,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is notified of the changes that checkpointed calls make to one object.
+ * Connects the checkpointed calls on one object to the code that stores or replicates it. The listener is attached to
+ * the object's {@link InstanceLock}. It is notified when calls begin, commit and roll back, and answers questions about
+ * the object's state. The package description defines the {@linkplain dev.reknit.runtime.state terms}.
  *
  * @hidden Internal; not part of the API.
  */

@@ -7,8 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable objects that have committed within one scope. If the scope is rolled back, these objects must commit
- * again to make their restored state durable.
+ * The durable objects whose journaled calls have committed inside one enclosing call (a {@link Scope}). If that call
+ * fails, the rollback restores these objects in memory, but their changes are already in the journal. So each must
+ * commit again, to make its restored state durable.
  */
 final class Compensations {
     private Set<RedoListener> committed = Set.of();

@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a scope must copy an object that it accesses. No copy is needed if the object is immutable or logs
- * its own changes.
+ * Decides whether a checkpointed call must copy an object that it accesses, to be able to roll it back. No copy is
+ * needed if the object is immutable or logs its own changes.
  *
  * @hidden Internal; not part of the API.
  */

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.state;
 
 /**
- * Selects the entries of an {@link UndoLog} from which a hash is computed.
+ * Selects the entries of an {@link UndoLog} that go into each of the two {@linkplain Digests hashes} by which a
+ * replayed call is compared with the original.
  *
  * @hidden Internal; not part of the API.
  */

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.state;
 
 /**
- * A reusable holder for the two hashes of a call's changes. Not thread-safe.
+ * A reusable holder for two hashes of a call's undo log entries: one for fields and arrays, and one for collections.
+ * Recovery compares them to detect a replayed call that behaves differently from the original. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

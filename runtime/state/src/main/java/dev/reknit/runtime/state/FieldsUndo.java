@@ -3,7 +3,10 @@ package dev.reknit.runtime.state;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Undoes the writes to the fields that one class in a woven object's hierarchy declares. */
+/**
+ * Undoes the {@link UndoLog} entry that holds the old field values of a {@link Tracked} object. One entry covers the
+ * fields that one class in the object's hierarchy declares.
+ */
 final class FieldsUndo extends Undo {
     static final Undo FIELDS = new FieldsUndo();
 

@@ -177,7 +177,7 @@ final class GraphSnapshot extends Several {
         // Restore the independent objects once more, since the last pass may have changed them by calling overridden
         // mutators.
         repair(independent, new HashSet<>());
-        return damages();
+        return failures();
     }
 
     /** Rehashes the tables whose keys another snapshot restored later. Returns whether any table needed that. */
@@ -199,19 +199,19 @@ final class GraphSnapshot extends Several {
 
     /** Returns the restore failures of the objects whose contents do not depend on other objects. */
     List<RestoreFailure> independentDamages() {
-        return new GraphSnapshot(independent, List.of(), 0).damages();
+        return new GraphSnapshot(independent, List.of(), 0).failures();
     }
 
-    private List<RestoreFailure> damages() {
-        List<RestoreFailure> damages = new ArrayList<>();
+    private List<RestoreFailure> failures() {
+        List<RestoreFailure> failures = new ArrayList<>();
         for (List<Saved<?, ?>> each : List.of(independent, asking)) {
             for (Saved<?, ?> saved : each) {
                 if (!saved.holds()) {
-                    damages.add(RestoreFailure.of(saved.place(), saved.failure()));
+                    failures.add(RestoreFailure.of(saved.place(), saved.failure()));
                 }
             }
         }
-        return damages;
+        return failures;
     }
 
     private static void repair(List<Saved<?, ?>> all, Set<Saved<?, ?>> written) {

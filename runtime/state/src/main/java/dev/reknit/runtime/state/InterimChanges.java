@@ -78,8 +78,8 @@ final class InterimChanges {
     }
 
     /** Called after a nested scope has transferred its entries, or rolled them back. */
-    void ended(LogScope scope, boolean kept) {
-        reported = kept ? log.mark() : Math.min(reported, scope.start());
+    void ended(LogScope scope, boolean isCommitted) {
+        reported = isCommitted ? log.mark() : Math.min(reported, scope.start());
         log.arrays().forgetLast();
         if (scope.isRepeatable()) {
             log.renewEpoch();

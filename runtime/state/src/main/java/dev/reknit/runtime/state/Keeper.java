@@ -11,9 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change tracker for the objects of one durable state. It recognizes them by their <i>marks</i>, and is notified when
- * one is written outside a scope: by another thread, by code that obtained a reference into the state, or by an
- * unguarded call. Writes within a scope are in the {@link UndoLog} instead.
+ * The change tracker of one durable object. It is notified of writes to the state that happen outside a checkpointed
+ * call (a {@linkplain dev.reknit.runtime.state scope}), so that the next checkpoint can save them: writes by another
+ * thread, by code that obtained a reference into the state, or by an unguarded call. Writes within a scope are in the
+ * {@link UndoLog} instead. Each tracked object finds its keeper through a {@code long} field, its
+ * {@linkplain Marked mark}.
  *
  * <p>A mark holds, from its lowest bits, the number that the keeper assigned to the object (0 if none yet), the
  * keeper's id, and four flags: whether the object was in the keeper's {@linkplain #noteInFinalState final state},
@@ -36,12 +38,12 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Keeper {
     private static final int NUMBER_BITS = 35;
-    private static final long NUMBERS = (1L << NUMBER_BITS) - 1;
+    private static final long NUMBER_MASK = (1L << NUMBER_BITS) - 1;
     private static final long WATCHED = Long.MIN_VALUE;
-    private static final long ASKED = WATCHED >>> 1;
-    private static final long SHARED = ASKED >>> 1;
+    private static final long REPORTS_EXPOSURE = WATCHED >>> 1;
+    private static final long SHARED = REPORTS_EXPOSURE >>> 1;
     private static final long IN_FINAL_STATE = SHARED >>> 1;
-    private static final long FLAGS = WATCHED | ASKED | SHARED | IN_FINAL_STATE;
+    private static final long FLAGS = WATCHED | REPORTS_EXPOSURE | SHARED | IN_FINAL_STATE;
     private static final int FLAG_BITS = 4;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
     static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
@@ -130,7 +132,7 @@ public abstract class Keeper {
     }
 
     private long numberIn(long claim) {
-        long number = (claim & NUMBERS) ^ salt;
+        long number = (claim & NUMBER_MASK) ^ salt;
         return keeper(claim) == id && number != salt && number <= highest ? number : 0;
     }
 
@@ -153,7 +155,7 @@ public abstract class Keeper {
 
     private boolean claim(Marked object, long number, boolean takesOver) {
         long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
-        if (number > NUMBERS || (number != 0 && (number == salt || (bound(object, claim) & NUMBERS) == 0))) {
+        if (number > NUMBER_MASK || (number != 0 && (number == salt || (bound(object, claim) & NUMBER_MASK) == 0))) {
             return false;
         }
         if (number > highest) {
@@ -162,7 +164,7 @@ public abstract class Keeper {
                 HIGHEST.accumulateAndGet(number, Math::max);
             }
         }
-        if (object.reknit$mark() == (WATCHED | ASKED | bound(object, claim))) {
+        if (object.reknit$mark() == (WATCHED | REPORTS_EXPOSURE | bound(object, claim))) {
             return true;
         }
         synchronized (lock(object)) {
@@ -173,7 +175,7 @@ public abstract class Keeper {
             if (owner != null && !(takesOver && owner.allowsTakeover())) {
                 boolean isSharer = isShared && Sharers.claim(object, id) == claim;
                 if (isSharer) {
-                    object.reknit$mark(mark | WATCHED | ASKED);
+                    object.reknit$mark(mark | WATCHED | REPORTS_EXPOSURE);
                 }
                 return isSharer;
             }
@@ -182,7 +184,7 @@ public abstract class Keeper {
                 isShared = true;
             }
             isShared = isShared && Sharers.remove(object, id);
-            object.reknit$mark(WATCHED | ASKED | (isShared ? SHARED : 0) | bound(object, claim));
+            object.reknit$mark(WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | bound(object, claim));
             return true;
         }
     }
@@ -193,7 +195,7 @@ public abstract class Keeper {
      */
     private @Nullable Keeper otherOwner(long claim) {
         long other = keeper(claim);
-        if (other == id || (claim & NUMBERS) == 0 || (other == gone && LAST.get() <= KEEPERS)) {
+        if (other == id || (claim & NUMBER_MASK) == 0 || (other == gone && LAST.get() <= KEEPERS)) {
             return null;
         }
         Keeper owner = find(other);
@@ -205,7 +207,7 @@ public abstract class Keeper {
 
     /** Returns the mark for a watched object that has no number yet. */
     final long unnumbered() {
-        return WATCHED | ASKED | id << NUMBER_BITS;
+        return WATCHED | REPORTS_EXPOSURE | id << NUMBER_BITS;
     }
 
     /**
@@ -263,9 +265,9 @@ public abstract class Keeper {
                 long mark = object.reknit$mark();
                 List<Keeper> sharers = keeps(object) ? Sharers.of(object) : List.of();
                 if (!sharers.isEmpty()) {
-                    long heir = sharers.get(0).id;
-                    mark = (mark & FLAGS & ~IN_FINAL_STATE) | bound(object, Sharers.claim(object, heir));
-                    isShared = Sharers.remove(object, heir);
+                    long nextOwner = sharers.get(0).id;
+                    mark = (mark & FLAGS & ~IN_FINAL_STATE) | bound(object, Sharers.claim(object, nextOwner));
+                    isShared = Sharers.remove(object, nextOwner);
                 }
                 object.reknit$mark(isShared ? mark : unshared(object, mark));
             }
@@ -363,7 +365,7 @@ public abstract class Keeper {
         synchronized (lock(object)) {
             if (!isNumbered(object, object.reknit$mark())) {
                 boolean isShared = Sharers.remove(object, keeper(claim));
-                object.reknit$mark(WATCHED | ASKED | (isShared ? SHARED : 0) | bound(object, claim));
+                object.reknit$mark(WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | bound(object, claim));
             } else if (owner(object) != keeper(claim)) {
                 Sharers.add(object, keeper(claim), claim);
                 object.reknit$mark(object.reknit$mark() | SHARED);
@@ -455,7 +457,8 @@ public abstract class Keeper {
     private static void reportOrphan(Marked object, long mark) {
         long claim = bound(object, mark);
         if (wasIssued(claim)
-                && ((mark & IN_FINAL_STATE) != 0 || ((mark & NUMBERS) != 0 && !Orphans.wasSearched(keeper(claim))))) {
+                && ((mark & IN_FINAL_STATE) != 0
+                        || ((mark & NUMBER_MASK) != 0 && !Orphans.wasSearched(keeper(claim))))) {
             Orphans.report(object);
         }
     }
@@ -463,7 +466,7 @@ public abstract class Keeper {
     /** Returns whether any keeper can have issued a claim. A mark that reflection has copied decodes to random bits. */
     private static boolean wasIssued(long claim) {
         long last = LAST.get();
-        return last > KEEPERS || (keeper(claim) <= last && (claim & NUMBERS) <= HIGHEST.get());
+        return last > KEEPERS || (keeper(claim) <= last && (claim & NUMBER_MASK) <= HIGHEST.get());
     }
 
     /**
@@ -509,13 +512,13 @@ public abstract class Keeper {
      */
     public static void met(Marked holder, @Nullable Object part) {
         long mark = holder.reknit$mark();
-        if ((mark & ASKED) != 0 && (mark & SHARED) != 0) {
+        if ((mark & REPORTS_EXPOSURE) != 0 && (mark & SHARED) != 0) {
             all(holder).forEach(each -> each.handedOut(holder, part));
-        } else if ((mark & ASKED) != 0) {
+        } else if ((mark & REPORTS_EXPOSURE) != 0) {
             Keeper keeper = of(holder);
             if (keeper == null || !keeper.handedOut(holder, part)) {
                 synchronized (lock(holder)) {
-                    holder.reknit$mark(holder.reknit$mark() & ~ASKED);
+                    holder.reknit$mark(holder.reknit$mark() & ~REPORTS_EXPOSURE);
                 }
             }
         }
@@ -523,7 +526,9 @@ public abstract class Keeper {
 
     /** Like {@link #met(Marked, Object)}, for any value that a collection returns. Tracked values are ignored. */
     public static void handingOut(Marked holder, @Nullable Object part) {
-        if ((holder.reknit$mark() & ASKED) != 0 && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
+        if ((holder.reknit$mark() & REPORTS_EXPOSURE) != 0
+                && !(part instanceof TrackedCollection)
+                && CopyRules.isCopied(part)) {
             met(holder, part);
         }
     }
@@ -533,24 +538,24 @@ public abstract class Keeper {
      * durable object that contains the holder.
      */
     public static void reading(Marked holder, @Nullable Object part) {
-        if (mayBeOfAnother(holder) && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
-            metIfOfAnother(holder, part);
+        if (mayBeForeign(holder) && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
+            reportIfForeign(holder, part);
         }
     }
 
     /** Like {@link #reading(Marked, Object)}, for all contents of the holder. */
     public static void reading(Marked holder) {
-        if (mayBeOfAnother(holder)) {
-            metIfOfAnother(holder, null);
+        if (mayBeForeign(holder)) {
+            reportIfForeign(holder, null);
         }
     }
 
-    private static boolean mayBeOfAnother(Marked holder) {
+    private static boolean mayBeForeign(Marked holder) {
         long mark = holder.reknit$mark();
-        return (mark & ASKED) != 0 && keeper(bound(holder, mark)) != keeper(UndoLog.newborn());
+        return (mark & REPORTS_EXPOSURE) != 0 && keeper(bound(holder, mark)) != keeper(UndoLog.newborn());
     }
 
-    private static void metIfOfAnother(Marked holder, @Nullable Object part) {
+    private static void reportIfForeign(Marked holder, @Nullable Object part) {
         UndoLog log = UndoLog.current();
         if (log == null || isForeign(holder, log)) {
             met(holder, part);
@@ -684,7 +689,7 @@ public abstract class Keeper {
      */
     private static long bound(Marked object, long mark) {
         long bits = mark & ~FLAGS;
-        return (bits & NUMBERS) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);
+        return (bits & NUMBER_MASK) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);
     }
 
     private static long owner(Marked object) {

@@ -28,10 +28,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the parts to which unwoven code has retained references, such as the array of a histogram or the bean of a
- * binder. A service may lead to the whole application, so the search is breadth-first and bounded. It reads only fields
- * and plain collections, so it runs no application code and takes no lock. A collection that exceeds the bound is read
- * only if its first elements show it to be an index of untracked parts.
+ * Searches a library object for references into the state of a durable object. For example, a histogram may retain an
+ * array that is a {@linkplain dev.reknit.runtime.state part} of the state, and write to it whenever it is called. That
+ * array must be {@linkplain Touches copied} before such a call.
+ *
+ * <p>A service may lead to the whole application, so the search is breadth-first and bounded. It reads only fields and
+ * plain collections, so it runs no application code and takes no lock. A collection that exceeds the bound is read only
+ * if one of its first elements is an untracked part, such as an array or date of the state.
  */
 final class KeptParts {
     private static final int MAX_REFERENCES = 128;

@@ -35,7 +35,7 @@ final class LockWait {
      */
     private static final long FIRST_LOOK_WITH_MONITOR_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final InstanceLock lock;
@@ -132,7 +132,7 @@ final class LockWait {
                     return false; // The cycle is only the owner waiting for this thread's monitor.
                 }
                 check(circle);
-                pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+                pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
                 now = clock.nanoTime();
                 checkSuspect(now);
                 if (left(now) <= 0) {

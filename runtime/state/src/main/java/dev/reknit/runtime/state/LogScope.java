@@ -11,12 +11,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scope that can roll back the entries added to its thread's {@link UndoLog} since it opened. A thread has one
- * instance per nesting depth, and reuses it.
+ * One running checkpointed call or savepoint, which owns the entries that were added to its thread's {@link UndoLog}
+ * since it began. {@link CheckpointGate} takes the locks and opens it. If the call fails, the entries are rolled back.
+ * If it succeeds, they are reported to the object's {@link CommitListener}, and pass to the enclosing scope. Every
+ * outcome finishes in {@link #end}. A thread has one instance per nesting depth, and reuses it.
  */
 final class LogScope extends CopyingScope {
     /** Redundant entries are dropped if that takes a scan of at most this many references per dropped reference. */
-    private static final int WORTH = 4;
+    private static final int MAX_SCAN_RATIO = 4;
 
     private @Nullable Object self;
     private @Nullable InstanceLock lock;
@@ -393,13 +395,13 @@ final class LogScope extends CopyingScope {
     boolean rollBack(boolean handsOver) {
         try {
             endInner();
-            List<RestoreFailure> damages = new ArrayList<>(0);
-            int unused = undo(damages, handsOver);
+            List<RestoreFailure> failures = new ArrayList<>(0);
+            int unused = undo(failures, handsOver);
             if (!handsOver) {
                 forgetCopies();
             }
             reportTouches();
-            return damages.isEmpty();
+            return failures.isEmpty();
         } finally {
             end();
         }
@@ -442,20 +444,20 @@ final class LogScope extends CopyingScope {
     }
 
     private void restore(CheckpointPlan plan, @Nullable Throwable failure) {
-        List<RestoreFailure> damages = new ArrayList<>(0);
-        int restored = undo(damages, true);
+        List<RestoreFailure> failures = new ArrayList<>(0);
+        int restored = undo(failures, true);
         if (check != null) {
             check.compare(plan, failure);
         }
-        if (!damages.isEmpty() && failure != null) {
-            RestoreFailure.attach(failure, RestoreFailure.exception(plan.site(), damages));
+        if (!failures.isEmpty() && failure != null) {
+            RestoreFailure.attach(failure, RestoreFailure.exception(plan.site(), failures));
         }
         Environment environment = Environment.current();
         CommitListener listener = listener();
         if (environment.wants(Event.StateRestored.class)
-                && (!damages.isEmpty() || listener == null || listener.reportsRollback())) {
+                && (!failures.isEmpty() || listener == null || listener.reportsRollback())) {
             environment.publish(
-                    new Event.StateRestored(plan.site(), restored, failure, RestoreFailure.paths(damages)), failure);
+                    new Event.StateRestored(plan.site(), restored, failure, RestoreFailure.paths(failures)), failure);
         }
     }
 
@@ -471,7 +473,7 @@ final class LogScope extends CopyingScope {
         return touches().toRestore(referencesBefore);
     }
 
-    private int undo(List<RestoreFailure> damages, boolean handsOver) {
+    private int undo(List<RestoreFailure> failures, boolean handsOver) {
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> known = copied;
         copied = null;
@@ -480,7 +482,7 @@ final class LogScope extends CopyingScope {
         List<Runnable> reports = Keeper.rollingBack(log, referencesBefore);
         int restored;
         try {
-            restored = log.undoTo(referencesBefore, damages, taken, touched);
+            restored = log.undoTo(referencesBefore, failures, taken, touched);
         } finally {
             reports.forEach(Runnable::run);
         }
@@ -619,7 +621,7 @@ final class LogScope extends CopyingScope {
         LogScope outer = log.scope(depth - 1);
         int needless = outer.savedAgain;
         outer.savedAgain = 0;
-        if (differs || (long) needless * WORTH >= log.mark() - referencesBefore) {
+        if (differs || (long) needless * MAX_SCAN_RATIO >= log.mark() - referencesBefore) {
             return differs || needless > 0;
         }
         if (depth > 1) {

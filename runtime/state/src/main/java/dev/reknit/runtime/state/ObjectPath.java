@@ -14,7 +14,7 @@ record ObjectPath(@Nullable ObjectPath owner, Object step) {
     /** The number of steps that are shown at each end of a long path. */
     private static final int SHOWN = 20;
 
-    private static final int LONGEST_KEY = 40;
+    private static final int MAX_KEY_LENGTH = 40;
 
     /** The step to a key of a map. */
     record Key(@Nullable Object key) {}
@@ -68,7 +68,7 @@ record ObjectPath(@Nullable ObjectPath owner, Object step) {
     /** Describes a map key, without calling {@code toString} of an application class. */
     private static String describe(@Nullable Object key) {
         if (key instanceof String text) {
-            return '"' + (text.length() > LONGEST_KEY ? text.substring(0, LONGEST_KEY) + "..." : text) + '"';
+            return '"' + (text.length() > MAX_KEY_LENGTH ? text.substring(0, MAX_KEY_LENGTH) + "..." : text) + '"';
         }
         if (key instanceof Enum<?> constant) {
             return constant.name();

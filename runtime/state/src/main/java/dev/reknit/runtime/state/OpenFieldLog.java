@@ -3,9 +3,10 @@ package dev.reknit.runtime.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The barriers for fields without their own undo entries, such as public or inherited fields; called by woven code.
- * They act on objects that carry a {@link Keeper}'s mark. They are needed because code can reach a part of a durable
- * object along a path without barriers, such as a transient index.
+ * The hooks that woven code calls when it accesses a field that its class does not log, such as a public or inherited
+ * field. Within a checkpointed call, they copy the object for a rollback. Outside, they notify the change tracker
+ * ({@link Keeper}) that the object's {@linkplain dev.reknit.runtime.state mark} names. They are needed because code can
+ * reach a part of a durable object along a path on which nothing copies it, such as a transient index.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -3,7 +3,7 @@ package dev.reknit.runtime.state;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The stack of one thread's open scopes. Closed scopes are kept for reuse. */
+/** The stack of one thread's running checkpointed calls and savepoints. Closed scopes are retained for reuse. */
 final class OpenScopes {
     private final UndoLog log;
     private final List<LogScope> scopes = new ArrayList<>();

@@ -7,12 +7,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Warns, once per class and environment, about a part that is changed after its durable object was garbage collected or
- * reloaded.
+ * Warns about a write that will never be saved: the application has changed a
+ * {@linkplain dev.reknit.runtime.state part} of a durable object that has since been garbage collected or reloaded.
+ * Warns once per class and environment.
  *
- * <p>A part keeps its mark when it leaves a state, and only a search of the whole state finds that out. A state is
- * searched when it is released or reloaded, and a deleted one has no parts. Nothing announces that the application drops
- * an object, so each former part of such an object may still have been in its state.
+ * <p>An object that had left the state before needs no warning, but its mark still names the old {@link Keeper}. Only a
+ * search of the whole state distinguishes the two cases, so this class records which keepers have made one. A state is
+ * searched when it is released or reloaded, and a deleted one has no parts. A durable object that the application just
+ * drops is not searched, so a write to any of its former parts causes the warning.
  */
 final class Orphans {
     /** Whether this thread is currently filling an object with new state. */

@@ -16,8 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * How a {@link PartWalk} treats the instances of a class. Unlike a {@link CaptureLayout}, it covers logged and final
- * fields, since reflection writes those, too.
+ * Describes how to traverse and copy the instances of a class before they are passed to code that does not log its
+ * writes; see {@link PartWalk}. Unlike a {@link CaptureLayout}, it covers logged and final fields, since reflection
+ * writes those, too.
  *
  * @param codecs read and restore the contents
  */

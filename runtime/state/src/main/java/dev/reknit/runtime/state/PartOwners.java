@@ -11,8 +11,9 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states that contain, or once contained, the parts of unwoven classes. Such parts have no mark, so a call on another
- * object finds their owner here. Parts and owners are held weakly. Thread-safe.
+ * Maps an instance of an unwoven class to the durable objects whose states contain it, or once did. A woven object
+ * names its owner in a field, its {@linkplain dev.reknit.runtime.state mark}. An unwoven one has no such field, so a
+ * call on another object looks up the owner here. Parts and owners are held weakly. Thread-safe.
  */
 final class PartOwners {
     /** Null until a state has such a part. */

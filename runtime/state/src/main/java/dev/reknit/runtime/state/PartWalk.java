@@ -12,10 +12,13 @@ import java.util.concurrent.ConcurrentHashMap.KeySetView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the mutable parts of locked durable objects that code can reach from an object. It stays out of other durable
- * objects, and follows an unwoven object only if that is a part or the starting point: a service may lead to the whole
- * program, so others get a {@linkplain KeptParts bounded search}. Runs while the log is {@linkplain UndoLog#pause
- * paused}.
+ * Finds what a library or reflection could change if it is given an object, so that {@link Touches} can copy that
+ * first. It walks the references from the object, and reports the mutable {@linkplain dev.reknit.runtime.state parts}
+ * of the durable objects that this thread has locked. It stays out of other durable objects.
+ *
+ * <p>An unwoven object is traversed fully only if it is a part or the starting point. Any other may be a service that
+ * leads to the whole application, and gets a {@linkplain KeptParts bounded search}. Runs while the log is
+ * {@linkplain UndoLog#pause paused}.
  */
 final class PartWalk implements Codec.References {
     private final List<StateParts> owners;

@@ -3,7 +3,8 @@ package dev.reknit.runtime.state;
 import java.util.function.Consumer;
 
 /**
- * Writes the changes of a journaled call to the log before its scope ends.
+ * Writes the changes of a journaled call to the journal, as a redo record. This happens before the call's {@link Scope}
+ * ends, so that the call can still be rolled back if the write fails.
  *
  * @hidden Internal; not part of the API.
  */

@@ -6,7 +6,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the calls on an object that several processes share.
+ * Extends the {@link InstanceLock} of a durable object to other processes that use the same store. Before a call, it
+ * excludes those processes and loads their changes. After the outermost call, a {@link Completion} commits.
  *
  * @hidden Internal; not part of the API.
  */

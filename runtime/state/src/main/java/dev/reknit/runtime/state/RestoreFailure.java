@@ -35,16 +35,16 @@ record RestoreFailure(
     }
 
     /** Returns the paths of the failures on one line, or an empty string if there are no failures. */
-    static String paths(List<RestoreFailure> damages) {
-        return damages.isEmpty() ? "" : list(damages, each -> each.place().toString());
+    static String paths(List<RestoreFailure> failures) {
+        return failures.isEmpty() ? "" : list(failures, each -> each.place().toString());
     }
 
     /** Creates the exception that reports one or more failures to the caller. */
-    static StateRestoreException exception(Site site, List<RestoreFailure> damages) {
+    static StateRestoreException exception(Site site, List<RestoreFailure> failures) {
         List<RestoreFailure> certain =
-                damages.stream().filter(each -> !each.uncertain).toList();
+                failures.stream().filter(each -> !each.uncertain).toList();
         List<RestoreFailure> uncertain =
-                damages.stream().filter(each -> each.uncertain).toList();
+                failures.stream().filter(each -> each.uncertain).toList();
         String message = site + ": the state is restored";
         if (!certain.isEmpty()) {
             message += " except for " + list(certain, RestoreFailure::describe);
@@ -52,7 +52,7 @@ record RestoreFailure(
         if (!uncertain.isEmpty()) {
             message += "; may have changed and cannot be restored: " + list(uncertain, RestoreFailure::describe);
         }
-        return new StateRestoreException(message, damages.get(0).cause());
+        return new StateRestoreException(message, failures.get(0).cause());
     }
 
     /**
@@ -79,9 +79,9 @@ record RestoreFailure(
         return place + " (" + reason + ")";
     }
 
-    private static String list(List<RestoreFailure> damages, Function<RestoreFailure, String> describe) {
+    private static String list(List<RestoreFailure> failures, Function<RestoreFailure, String> describe) {
         // Remove duplicates: a part is in the list once for each call that accessed it.
-        List<String> all = damages.stream().map(describe).distinct().toList();
+        List<String> all = failures.stream().map(describe).distinct().toList();
         String listed = all.stream().limit(LISTED).collect(Collectors.joining(", "));
         return all.size() > LISTED ? listed + " and " + (all.size() - LISTED) + " more" : listed;
     }

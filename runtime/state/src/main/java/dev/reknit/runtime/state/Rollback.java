@@ -13,7 +13,7 @@ final class Rollback {
     private static final int MAX_PASSES = 100;
 
     private List<GraphSnapshot> snapshots = List.of();
-    private List<RestoreFailure> damages = List.of();
+    private List<RestoreFailure> failures = List.of();
     private int restored;
 
     /** The snapshots that were created for touches, and must not enter the undo log. */
@@ -28,11 +28,11 @@ final class Rollback {
     /**
      * Begins a rollback.
      *
-     * @param damages collects the failures
+     * @param failures collects the failures
      * @param snapshots collects the restored snapshots
      */
-    void begin(List<RestoreFailure> damages, List<GraphSnapshot> snapshots) {
-        this.damages = damages;
+    void begin(List<RestoreFailure> failures, List<GraphSnapshot> snapshots) {
+        this.failures = failures;
         this.snapshots = snapshots;
         restored = 0;
     }
@@ -44,7 +44,7 @@ final class Rollback {
 
     /** Records an entry that could not be undone. */
     void failed(Undo entry, Throwable failure) {
-        damages.add(RestoreFailure.of(new ObjectPath(null, entry.toString()), failure));
+        failures.add(RestoreFailure.of(new ObjectPath(null, entry.toString()), failure));
     }
 
     /** Restores the snapshot of the current entry. */
@@ -52,12 +52,12 @@ final class Rollback {
         snapshots.add(snapshot);
         restored += snapshot.objects() - 1;
         List<RestoreFailure> found = snapshot.restore();
-        damages.addAll(found);
+        failures.addAll(found);
         if (!found.isEmpty()) {
             damaged.put(snapshot, new Damaged(found, snapshot.independentDamages()));
         }
         for (Unsaved each : snapshot.unsaved()) {
-            damages.add(RestoreFailure.of(each));
+            failures.add(RestoreFailure.of(each));
         }
     }
 
@@ -109,9 +109,9 @@ final class Rollback {
             Damaged first = damaged.remove(each);
             if (first != null) {
                 List<RestoreFailure> left = each.tablesBut(older).restore();
-                damages.removeAll(first.all);
-                damages.addAll(first.lasting);
-                damages.addAll(left);
+                failures.removeAll(first.all);
+                failures.addAll(first.lasting);
+                failures.addAll(left);
             }
             each.forEach(older::add);
         }
@@ -126,7 +126,7 @@ final class Rollback {
         if (!damaged.isEmpty()) {
             damaged.clear();
         }
-        damages = List.of();
+        failures = List.of();
         snapshots = List.of();
     }
 

@@ -2,7 +2,10 @@ package dev.reknit.runtime.state;
 
 import org.jspecify.annotations.Nullable;
 
-/** The saved contents of one object, or the part of the contents that one codec handles. */
+/**
+ * The contents of one object as one {@link Codec} has copied them, to compare or restore the object later. An object
+ * with several codecs has one instance for each.
+ */
 final class Saved<T, S> {
     private final Codec<T, S> codec;
     private final T object;

@@ -4,7 +4,11 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The transient fields of shared objects, as one scope has first seen them. The undo log has no entries for them. */
+/**
+ * Restores the transient fields of objects that {@linkplain Residence several processes share} when a call is rolled
+ * back. Such a field may cache a value that was derived from the undone changes, and the undo log has no entries for
+ * it. So each {@link Scope} captures these fields when it first sees the object.
+ */
 final class ScopeCaches {
     private @Nullable Map<Residence, Runnable> captured;
 

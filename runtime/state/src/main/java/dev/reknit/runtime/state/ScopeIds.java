@@ -4,7 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Generates the epochs of one thread's scopes. They increase, and are unique within the process. */
+/**
+ * Generates the ids, called <i>epochs</i>, of one thread's checkpointed calls. The {@link UndoLog} stamps an object
+ * with the epoch, so that a call saves it only once. Epochs increase, and are unique within the process: each thread
+ * reserves ranges of them from a global counter.
+ */
 final class ScopeIds {
     private static final long MIN_IDS = 1 << 16;
     private static final long MAX_IDS = 1L << 40;
@@ -17,9 +21,9 @@ final class ScopeIds {
     private long limit;
 
     /** The ranges that were used up since the outermost scope opened. Each is twice as large as its predecessor. */
-    private final List<Lot> usedUp = new ArrayList<>(0);
+    private final List<Range> usedUp = new ArrayList<>(0);
 
-    private record Lot(long first, long limit) {
+    private record Range(long first, long limit) {
         boolean has(long number) {
             return number >= first && number < limit;
         }
@@ -36,7 +40,7 @@ final class ScopeIds {
     /** Returns the epoch for a new scope. */
     long next() {
         if (next == limit) {
-            draw();
+            reserveRange();
         }
         return next++;
     }
@@ -46,9 +50,9 @@ final class ScopeIds {
         return next;
     }
 
-    private void draw() {
+    private void reserveRange() {
         if (limit > 0) {
-            usedUp.add(new Lot(first, limit));
+            usedUp.add(new Range(first, limit));
         }
         long count = Math.min(MIN_IDS << usedUp.size(), MAX_IDS);
         first = NEXT.getAndAdd(count);

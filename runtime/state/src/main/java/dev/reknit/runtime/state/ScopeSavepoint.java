@@ -2,7 +2,10 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.UndoPoint;
 
-/** A savepoint in the undo log: a {@link LogScope} that belongs to no call. */
+/**
+ * A savepoint within a transaction, to which the objects in memory can be rolled back. It is implemented as a nested
+ * {@link LogScope} that belongs to no call, and can end only while no call that began after it is running.
+ */
 final class ScopeSavepoint implements UndoPoint {
     private final UndoLog log;
     private final HeldLocks unit;

@@ -10,7 +10,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The {@linkplain Touches touches} of one scope: one for each object, in the order of their positions in the log. */
+/**
+ * The copies that one checkpointed call has made of objects before passing them to code that does not log its writes.
+ * Each copy is a {@link Touch}; {@link Touches} explains the mechanism. A commit compares the objects with them, and a
+ * rollback restores them. There is one current touch for each object, ordered by their positions in the undo log.
+ */
 final class ScopeTouches {
     private final UndoLog log;
     private final List<Touch> all = new ArrayList<>(4);

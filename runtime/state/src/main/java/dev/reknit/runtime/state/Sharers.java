@@ -9,9 +9,13 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The {@linkplain Keeper keepers}, other than the owner, whose states may contain an object. Each is stored with its
- * claim: the mark that it would give the object. Objects are held weakly and by identity. The caller holds the keepers'
- * lock for the object.
+ * Remembers the other durable objects that may still contain an object. For example, an order moves from a durable cart
+ * to a durable archive. The order's {@linkplain dev.reknit.runtime.state mark} can name only one change tracker
+ * ({@link Keeper}), which is now the archive's. The cart might have another reference to the order, so its keeper is
+ * recorded here as a <i>sharer</i>, and is still notified of writes.
+ *
+ * <p>Each sharer is stored with its <i>claim</i>: its own id and the number that it gave to the object, packed as in a
+ * mark. Objects are held weakly and by identity. The caller holds the lock that {@code Keeper} uses for the object.
  *
  * <p>This class is separate so that Caffeine is loaded only when an object is first moved or shared.
  */

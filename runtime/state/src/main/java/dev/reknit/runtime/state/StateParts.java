@@ -13,18 +13,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which objects belong to the state of one durable object, so that a rollback leaves caches, metrics and
- * services alone. Used with the object's lock held.
+ * Decides whether an object is a {@linkplain dev.reknit.runtime.state part} of one durable object, that is, reachable
+ * from its state. If a failed call has passed objects to a library, the rollback must restore those that are parts, and
+ * leave caches, metrics and services alone. Used with the durable object's lock held, unless a method says otherwise.
  *
- * <p>Checkpoints know all parts, except the unmarked objects that journaled calls have added since the last checkpoint.
- * Only a search of the state can distinguish such new parts from objects outside the state. The search is deferred
- * until a rollback needs the answer, or until copying an object has cost as much as the search would.
+ * <p>Most parts are {@linkplain #isKnown(Object) known}, because a checkpoint has saved them or they carry a mark. An
+ * array or date that a journaled call has added since the last checkpoint may not be. Only a search of the whole state
+ * distinguishes it from an outside object. That search is deferred until a rollback needs the answer, or until repeated
+ * copies of the object have cost as much as the search would.
+ *
+ * <p>An instance also lists the parts that calls on other objects are using {@linkplain UnlockedUse without the lock}.
  *
  * @hidden Internal; not part of the API.
  */
 public abstract class StateParts {
     /** The fixed cost of a copy, in references visited by a search. */
-    private static final int COPY = 16;
+    private static final int COST_PER_COPY = 16;
 
     /** The objects that checkpoints do not know, by identity; null until needed. */
     private @Nullable Cache<Object, Candidate> candidates;
@@ -45,7 +49,7 @@ public abstract class StateParts {
     private static final class Candidate {
         private Membership membership = Membership.UNKNOWN;
         private @Nullable Object firstCall;
-        private long spent;
+        private long copyCost;
     }
 
     /** Creates an instance that has not searched yet. */
@@ -203,8 +207,8 @@ public abstract class StateParts {
         if (candidate.firstCall == null) {
             candidate.firstCall = call;
         }
-        candidate.spent += (long) COPY + size;
-        return candidate.firstCall != call && candidate.spent > cost();
+        candidate.copyCost += (long) COST_PER_COPY + size;
+        return candidate.firstCall != call && candidate.copyCost > cost();
     }
 
     /**

@@ -5,8 +5,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.Objects;
 
 /**
- * Maps the views that woven code stores to their underlying untracked collections, which the JDK does not expose.
- * Thread-safe.
+ * Remembers the untracked collection behind a view, such as a key set, that woven code stores for later use. A write
+ * through the view changes that collection, which must be copied first, but the JDK does not expose it. Thread-safe.
  */
 final class StoredViews {
     /**

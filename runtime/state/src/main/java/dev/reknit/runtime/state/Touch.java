@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The copy of one object that a scope has {@linkplain Touches touched}. */
+/**
+ * The copy of one object, made before a call passes it to code that does not log its writes, such as a library or
+ * reflection. A commit compares the object with the copy, and a rollback restores it; see {@link Touches}.
+ */
 final class Touch {
     /** Copying this many primitives takes as long as copying one reference. */
     private static final int PRIMITIVES = 100;

@@ -19,8 +19,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The barriers before calls that may change a part of a durable object without logging it; called by woven code. Each
- * takes the thread's log, and does nothing if that is null. {@link Touches} describes the mechanism.
+ * The hooks that woven code calls before it passes an object to code that does not log its writes, such as a library or
+ * reflection. They copy the {@linkplain dev.reknit.runtime.state parts} of durable objects that this code could change.
+ * Each takes the thread's log, and does nothing if that is null. {@link Touches} describes the mechanism.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -2,7 +2,11 @@ package dev.reknit.runtime.state;
 
 import org.jspecify.annotations.Nullable;
 
-/** An entry that reports a changed {@link Touch} to the readers of the log. The touch itself restores the object. */
+/**
+ * An undo log entry that only announces a change: a comparison has found that an object differs from its copy, a
+ * {@link Touch}. A commit finds the object through this entry. Undoing it does nothing, because a rollback restores the
+ * copy separately.
+ */
 final class TouchUndo extends Undo {
     static final Undo PART = new TouchUndo();
     static final Undo POSSIBLE_PART = new TouchUndo();

@@ -375,17 +375,17 @@ public final class UndoLog extends EntryStack {
      * Undoes all entries down to a position. If stack or memory runs out, the entries that were undone are gone from the
      * log, and another call can undo the rest.
      *
-     * @param damages collects the failures to restore an object
+     * @param failures collects the failures to restore an object
      * @param taken collects the restored snapshots, newest first
      * @param touched copies to restore in order with the entries, oldest first
      * @return the number of objects and changes that were restored
      */
-    int undoTo(int toReferences, List<RestoreFailure> damages, List<GraphSnapshot> taken, List<Touch> touched) {
+    int undoTo(int toReferences, List<RestoreFailure> failures, List<GraphSnapshot> taken, List<Touch> touched) {
         UndoLog before = slot.active;
         boolean busyBefore = busy;
         slot.active = null;
         busy = true;
-        rollback.begin(damages, taken);
+        rollback.begin(failures, taken);
         try {
             int left = rollback.restore(touched, touched.size(), mark());
             while (mark() > toReferences) {
@@ -395,7 +395,7 @@ public final class UndoLog extends EntryStack {
             }
             rollback.settle();
         } catch (VirtualMachineError exhausted) {
-            // The array marks may now refer to entries that are gone.
+            // The array usages may now refer to entries that are gone.
             keepsAll = true;
             throw exhausted;
         } finally {

@@ -7,8 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A call's use of the parts of a durable object that it has not locked. Locking at the first use would make calls that
- * only read exclude each other. Used by one thread.
+ * Decides whether a rollback may restore the {@linkplain dev.reknit.runtime.state parts} of a durable object that the
+ * failed call has used without holding that object's lock. The call copies such parts, but restoring a copy would also
+ * undo what other calls have written meanwhile. So this class detects calls that overlap with this one.
+ *
+ * <p>Taking the lock at the first use instead would make calls that only read exclude each other. Used by one thread.
  */
 final class UnlockedUse {
     private final StateParts owner;

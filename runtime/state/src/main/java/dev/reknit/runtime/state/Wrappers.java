@@ -18,9 +18,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the arguments of one call for untracked objects, through records, lambdas, arrays and JDK containers. No
- * barrier sees the objects that code takes out of such wrappers. The fields of an object of any other class are read
- * only if that object is the argument itself, since a service may lead to the whole application.
+ * Finds the {@linkplain dev.reknit.runtime.state untracked} objects inside the arguments of one call, such as a date in
+ * a record, so that they can be copied before the call changes them. It searches records, lambdas, arrays and JDK
+ * containers, because no woven code notices when an object is taken out of those. The fields of an object of any other
+ * class are read only if that object is the argument itself, since a service may lead to the whole application.
  */
 final class Wrappers {
     /** The maximum number of objects examined per argument, nearest first. */

@@ -7,13 +7,34 @@
  * each family of types has one {@code Codec}. {@link dev.reknit.runtime.state.CopyRules} chooses between tracking and
  * copying. {@link dev.reknit.runtime.state.CapturableTypes} lets the weaver query the table of codecs.
  *
+ * <h2>Terms</h2>
+ *
+ * <ul>
+ *   <li>A <i>scope</i> is one call of a checkpointed method, from entry to exit. Scopes nest as calls do. A <i>unit</i>
+ *       is the transaction of an outermost {@code @Atomic} call.
+ *   <li>A <i>barrier</i> is woven code that runs at a write or read. A <i>tracked</i> object logs its own changes. An
+ *       <i>untracked</i> one, such as a date, must be copied and compared.
+ *   <li>A <i>part</i> is an object that is reachable from the state of a durable object. Its <i>number</i> is its id in
+ *       that object's checkpoints and journal records.
+ *   <li>A <i>keeper</i> is the change tracker of one durable object. It is notified of writes outside of scopes.
+ *   <li>A <i>mark</i> is a {@code long} field of a tracked part, with its number, its keeper's id and flags. While the
+ *       part is <i>watched</i>, the next write outside of scopes notifies the keeper. {@code UndoLog.mark()} is
+ *       unrelated: it returns a position in the log.
+ *   <li>A part's <i>owner</i> is the keeper in its mark. A <i>sharer</i> is another keeper whose state may also refer
+ *       to the part, usually a former owner.
+ *   <li>A <i>touch</i> is the copy of a part that is made before code without barriers receives it.
+ *   <li>A <i>replayable</i> call, "repeatable" in method names, is a journaled call that recovery runs again.
+ * </ul>
+ *
+ * <h2>Files</h2>
+ *
  * <p>The package is flat, because many of its classes are released and keep their names. Its files by subject:
  *
  * <ul>
  *   <li>Entry points: {@code CheckpointGate}, {@code CheckpointCallSites}, {@code CheckpointPlan}, {@code Answer},
  *       {@code StateOpener}.
  *   <li>Scopes: {@code Scope}, {@code LogScope}, {@code CopyingScope}, {@code AlternateScope}, {@code OpenScopes},
- *       {@code ScopeIds}, {@code ScopeSlot}, {@code Compensations}.
+ *       {@code ScopeIds}, {@code ScopeSlot}, {@code ScopeSavepoint}, {@code ScopeCaches}, {@code Compensations}.
  *   <li>Locks: {@code InstanceLock}, {@code LockWait}, {@code LockOwner}, {@code Waiter}, {@code HeldLocks},
  *       {@code PoolOrder}, {@code Residence}.
  *   <li>The undo log: {@code UndoLog}, {@code EntryStack}, {@code LoggedEntries}, {@code Undo}, {@code FieldsUndo},
@@ -30,9 +51,10 @@
  *       {@code PartWalk}, {@code PartLayout}, {@code KeptParts}, {@code Closures}, {@code Wrappers}.
  *   <li>Reporting changes of durable objects: {@code CommitListener}, {@code RedoListener}, {@code Changes},
  *       {@code ChangedObjects}, {@code InterimChanges}, {@code Keeper}, {@code Marked}, {@code Sharers},
- *       {@code StateParts}, {@code Orphans}.
+ *       {@code StateParts}, {@code Orphans}, {@code ForeignChanges}, {@code PartOwners}, {@code UnlockedUse}.
  *   <li>Hashes of changes: {@code Digest}, {@code Digests}, {@code Digested}, {@code WrittenValues}, {@code Additions}.
- *   <li>Verification: {@code Verification}, {@code DeepCopy}, {@code CopyComparison}, {@code JdkContents}.
+ *   <li>Verification: {@code Verification}, {@code DeepCopy}, {@code CopyComparison}, {@code JdkContents},
+ *       {@code RollbackCheck}, {@code LostTransients}.
  * </ul>
  */
 @NullMarked

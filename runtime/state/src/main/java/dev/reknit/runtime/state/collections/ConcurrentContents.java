@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The contents of a concurrent map. The map is never copied as a whole; keys and values are copied individually. */
+/**
+ * The {@link MapContents} of a concurrent map, which copies keys and values for a rollback before they are returned.
+ * The map itself is never copied as a whole, since other threads use it.
+ */
 final class ConcurrentContents<K, V> extends MapContents<K, V> {
     private final ConcurrentReads<K, V> map;
 

@@ -7,11 +7,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the elements of a {@link TrackedConcurrentLinkedQueue}, and reports their changes. Thread-safe.
+ * Holds the elements of a {@link TrackedConcurrentLinkedQueue}, and reports the index of each change to a
+ * {@link SpliceRecorder}, so that a store can save only the changed ranges. Thread-safe.
  *
- * <p>A change by another thread shifts the indexes first, and invalidates the recorder only when it is reported. To
- * detect this interval, the changes in progress are counted if the queue belongs to a durable object. A change that
- * fails remains counted, since it may not have been reported.
+ * <p>Between another thread's change and its report, the recorded indexes are wrong. To detect this interval, the
+ * changes in progress are counted if the queue belongs to a durable object. A change that fails remains counted, since
+ * it may not have been reported.
  */
 final class ConcurrentNodes<E> extends SpliceSource {
     /** The elements. Other classes may read this deque, but must not change it. */

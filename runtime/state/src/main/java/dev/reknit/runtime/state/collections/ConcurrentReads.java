@@ -23,8 +23,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read operations of a tracked {@link ConcurrentHashMap}. Bulk operations call functions on other threads, which
- * have no scope, so they first pass all affected keys or values to the caller's log.
+ * The read operations of a {@link TrackedConcurrentHashMap}. A key or value that cannot log its own changes is copied
+ * into the undo log before it is returned. Bulk operations call functions on other threads, outside the checkpointed
+ * call, so they first do this for all affected keys or values.
  */
 abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements Marked {
     private static final long serialVersionUID = 1L;

@@ -5,7 +5,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An iterator that passes each element to the undo log before returning it. */
+/**
+ * An iterator that lets the undo log copy each element that cannot log its own changes, before the caller can change
+ * it; see {@link Elements}.
+ */
 record ElementIterator<E extends @Nullable Object>(ListIterator<E> under, Elements elements)
         implements ListIterator<E> {
     @Override

@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A spliterator that passes each element to the undo log before the action gets it. A split may run on another thread,
- * outside the scope, so splitting first passes all elements to the log.
+ * A spliterator that lets the undo log copy each element that cannot log its own changes, before the action gets it;
+ * see {@link Elements}. A split may run on another thread, outside the checkpointed call, so splitting first does this
+ * for all elements.
  */
 record ElementSpliterator<E extends @Nullable Object>(Spliterator<E> under, Elements elements, Collection<E> source)
         implements Spliterator<E> {

@@ -7,8 +7,10 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether a collection has ever held an untracked element. Only such a collection has extra work when it returns
- * an element: within a scope the element is copied, and outside a scope the collection's keeper is notified.
+ * Guards the elements that a collection returns, if they cannot log their own changes, as a date cannot. The caller may
+ * change such an element. So within a checkpointed call it is copied for a rollback, and outside of calls the
+ * {@linkplain Keeper change tracker} of the durable object is notified. A collection that has never held such an
+ * element skips this work.
  */
 final class Elements extends SpliceSource {
     static final @Nullable Object[] NONE = {};

@@ -5,7 +5,11 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The log of a hash table. It tracks the table's length, and reports events that change the iteration order. */
+/**
+ * The {@link MapLog} of a {@code HashMap} or {@code HashSet}. It also tracks the table's length and reports changes of
+ * the iteration order, because a call that recovery replays must iterate {@linkplain IterationOrder in the same order}
+ * as the original.
+ */
 abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Object> extends MapLog<K, V> {
     /** Whether the table has the default load factor, so that its growth can be predicted. */
     private final boolean growsAsUsual;

@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IterationOrder {
     /** The most keys that a bin may hold. A bin with more keys may become a tree, or make the table grow. */
-    private static final int LONGEST_BIN = 7;
+    private static final int MAX_BIN_SIZE = 7;
 
-    private static final int DEEPEST_RECORD = 4;
+    private static final int MAX_RECORD_DEPTH = 4;
 
     private static final Set<Class<?>> VALUES = ScalarTypes.with(Date.class);
 
     private static final ClassValue<Boolean> HASHED_BY_VALUE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return isHashedByValue(type, DEEPEST_RECORD);
+            return isHashedByValue(type, MAX_RECORD_DEPTH);
         }
     };
 
@@ -131,7 +131,7 @@ public final class IterationOrder {
             int hash = key == null ? 0 : key.hashCode();
             int bin = (hash ^ hash >>> Character.SIZE) & (length - 1);
             inBin = bin == lastBin ? inBin + 1 : 1;
-            if (bin < lastBin || inBin > LONGEST_BIN) {
+            if (bin < lastBin || inBin > MAX_BIN_SIZE) {
                 return false;
             }
             lastBin = bin;

@@ -9,11 +9,12 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Recognizes keys whose hash code and order never change, in addition to the keys that {@link CopyRules#isStable}
- * accepts.
+ * Recognizes further keys whose hash code or order never changes, beyond those of {@link CopyRules#isStable}: records
+ * of values, and objects that are hashed by identity. A map with such keys can log single changes instead of being
+ * copied whole.
  *
- * <p>A call that is logged as a command must still copy the same collections as in earlier releases, because stored
- * commands are verified by a hash of their undo log.
+ * <p>Calls that recovery replays (command logging) still copy such a map. A replay is checked against a stored hash of
+ * the call's undo log, so the entries must be the same as in the release that stored the hash.
  */
 final class KeyTypes {
     private static final ClassValue<Boolean> BY_IDENTITY = new ClassValue<>() {

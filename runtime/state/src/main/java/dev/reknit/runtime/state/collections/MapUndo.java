@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The undo entries that a {@link MapLog} writes. The map is written last, and therefore read first. */
+/**
+ * The undo entries that a {@link MapLog} writes: a key was absent, a key had a value, or the map had these entries. The
+ * references of an entry are read in reverse order, so the map is written last.
+ */
 abstract class MapUndo extends CollectionUndo {
     private static final MapUndo ABSENT = new Absent();
     private static final MapUndo PRESENT = new Present();

@@ -8,8 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the kinds of keys and values that an ordered collection has ever held, and logs its keys. The collection
- * shares this object with its views, iterators and entries, which all call it before they change or return anything.
+ * Prepares a sorted or linked map or set for a rollback. It logs each key before a change, or copies the whole
+ * collection if it has ever held a key whose hash code or order may change. It also copies returned keys and values
+ * that cannot log their own changes. The collection shares this object with its views, iterators and entries, which all
+ * call it before they change or return anything.
  *
  * @param <K> keys, or elements of a set
  */

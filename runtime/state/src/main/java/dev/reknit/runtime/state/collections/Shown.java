@@ -6,7 +6,8 @@ import java.io.ObjectOutputStream;
 import java.util.List;
 
 /**
- * Finds the object that a JDK view wraps, for other modules. The superclass is part of the released signature.
+ * Gives other modules access to {@link WrappedObjects}, which finds the collection behind a JDK view such as an
+ * unmodifiable list. The superclass is unused, and remains only for binary compatibility.
  *
  * @hidden Internal; not part of the API.
  */

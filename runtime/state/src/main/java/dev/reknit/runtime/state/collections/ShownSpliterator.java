@@ -7,8 +7,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a JDK spliterator over a tracked map, and passes each element to the undo log. A split may run on another
- * thread, outside the scope, so code that creates one within a scope first passes all elements to the log.
+ * Wraps a JDK spliterator over a tracked map, and lets the undo log copy each element that cannot log its own changes.
+ * A split may run on another thread, outside the checkpointed call, so code that creates one within a call first does
+ * this for all elements.
  */
 final class ShownSpliterator<S extends @Nullable Object, T extends @Nullable Object> implements Spliterator<T> {
     private final Spliterator<S> real;

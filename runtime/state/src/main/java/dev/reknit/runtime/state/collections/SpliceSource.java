@@ -3,8 +3,9 @@ package dev.reknit.runtime.state.collections;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a collection that reports to its {@link SpliceRecorder}. Every change is reported after it was made,
- * in a scope or not, and so is its rollback.
+ * The base class through which a collection reports each <i>splice</i>: the removal and insertion of elements at an
+ * index. A {@link SpliceRecorder} collects them, so that a store can save only the changed ranges. Every change is
+ * reported after it was made, within a checkpointed call or not, and so is its rollback.
  */
 class SpliceSource {
     /** The recorder of the collection's changes; null unless a store has saved the collection. */

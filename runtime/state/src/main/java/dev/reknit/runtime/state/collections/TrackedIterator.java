@@ -5,7 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a JDK iterator over a tracked map. It logs removals, and passes each returned object to the undo log.
+ * Wraps a JDK iterator over a tracked map. It logs removals, and lets the undo log copy each returned object that
+ * cannot log its own changes.
  *
  * @param <S> the element type of the JDK's iterator
  * @param <T> the element type of this iterator

@@ -5,6 +5,8 @@
  * <p>They are subclasses, because a wrapper is not a {@code HashMap}, and weaving the call sites would miss iterators
  * and views. The order of a {@code LinkedHashMap}, {@code LinkedHashSet} or {@code PriorityQueue} cannot be restored
  * through its methods, so these subclasses have their own data structures.
+ *
+ * <p>The package {@link dev.reknit.runtime.state} defines the terms, such as scope, keeper and mark.
  */
 @NullMarked
 package dev.reknit.runtime.state.collections;

@@ -3,8 +3,9 @@ package dev.reknit.runtime.state.fields;
 import java.util.Set;
 
 /**
- * The deprecated rule by which the packages of a checkpointed class identify its application. It is the default of the
- * agent's option {@code state}, and applies to unwoven classes that are only rolled back.
+ * The deprecated rule that derives an application's packages from the name of a checkpointed class: for
+ * {@code com.acme.shop.Cart}, everything under {@code com.acme}. It is the default of the agent's option {@code state},
+ * and applies to unwoven classes that are only rolled back.
  */
 public final class PackageRule {
     /** The constant, with the pattern as its value, in a class that is woven only because of this rule. */
