@@ -21,7 +21,7 @@ public final class CallEncoding {
 
     private final ClassTable classes;
     private final CallNumbers numbers = new CallNumbers();
-    private final int room;
+    private final int reservedBytes;
     private StateWriter to;
 
     /** Identifies the objects that will already exist when the call is decoded. */
@@ -44,9 +44,9 @@ public final class CallEncoding {
      * Creates an encoder that reserves some bytes for the caller at the start of {@link #bytes}. The reserved bytes
      * count towards the length of the encoding.
      */
-    public CallEncoding(ClassTable classes, int room) {
+    public CallEncoding(ClassTable classes, int reservedBytes) {
         this.classes = classes;
-        this.room = room;
+        this.reservedBytes = reservedBytes;
         to = new StateWriter(classes, numbers);
     }
 
@@ -55,7 +55,7 @@ public final class CallEncoding {
         if (to.bytes().length > MAX_KEPT) {
             to = new StateWriter(classes, numbers);
         }
-        to.cutTo(room);
+        to.cutTo(reservedBytes);
         to.queue().clear();
         numbers.clear();
         return to;

@@ -1,9 +1,6 @@
 package dev.reknit.runtime.encoding;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
-import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
@@ -12,23 +9,19 @@ import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.Tag;
-import dev.reknit.runtime.encoding.types.CallNumbers;
 import dev.reknit.runtime.encoding.types.ComparatorConstants;
+import dev.reknit.runtime.encoding.types.ComparatorSearch;
 import dev.reknit.runtime.encoding.types.EnumSerializer;
+import dev.reknit.runtime.encoding.types.FieldInitializers;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
-import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
-import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.NamedValueLookup;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.WholeComparators;
 import dev.reknit.runtime.internal.Internal;
-import dev.reknit.runtime.state.UndoLog;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -36,33 +29,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the comparators and clocks that a constructor sets and that have no data of their own, such as lambdas, by the
- * name of their field. Recovery takes them from the constructed durable object, or runs the field's initializer, which
- * the weaver has copied into a static method. Any other such comparator is saved by the name of a
- * {@linkplain ComparatorConstants constant}. The same applies to an object of an unwoven class that the
- * allowlist excludes, unless it is a comparator with mutable state. Thread-safe.
+ * Saves a comparator or clock that has no data of its own, such as a lambda, by the name of the field to which a
+ * constructor has assigned it. Woven constructors report these assignments to {@link #assigned}, and during recovery
+ * {@link NamedValueLookup} turns the name into a value again. A comparator that no constructor has assigned is saved by
+ * the name of a {@linkplain ComparatorConstants constant}.
+ *
+ * <p>The same applies to a comparator or clock of an unwoven class that the allowlist excludes, unless it is a
+ * comparator with mutable state. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class ConstructorValues {
-    /**
-     * The name prefix of the static method that evaluates a field's initializer. The name of the field follows the
-     * prefix.
-     */
-    private static final String INITIAL = "reknit$initial$";
-
-    /**
-     * The first index in a field that holds a comparator or clock of an unwoven class. Such indexes count all comparators
-     * and clocks, so they do not depend on which of them are woven or allowed. Lower ones count the unsaveable ones.
-     */
-    private static final int AMONG_ALL = 1 << 16;
-
     private static final String FIELDS =
             Descriptor.CONSTRUCTOR_VALUE + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I";
 
@@ -78,11 +59,6 @@ public final class ConstructorValues {
             Shape.parse(
                     FIELDS
                             + "\n=fallbackOwner Ljava/lang/String;\n=fallbackField Ljava/lang/String;\n=fallbackIndex Ljava/lang/String;"));
-
-    private static final Initializers INITIALIZERS = new Initializers(INITIAL);
-
-    /** The initializers of non-final fields, whose values a constructor may overwrite. */
-    private static final Initializers DEFAULTS = new Initializers("reknit$default$");
 
     private static final ClassValue<Field[]> DECLARED_FIELDS = new ClassValue<>() {
         @Override
@@ -100,7 +76,7 @@ public final class ConstructorValues {
     };
 
     /** Whether any value has been named, so that programs without such values can skip the cache. */
-    private static volatile boolean any;
+    private static volatile boolean hasNamedValues;
 
     /** The origin of a value. The index is the value's position among the values that are reachable from the field. */
     @Internal
@@ -114,26 +90,6 @@ public final class ConstructorValues {
             return types == null
                     || ComparatorConstants.isConstant(name)
                     || (hasInitializer ? types.named(name.owner) != null : !to.isForCall() && types.isRoot(name.owner));
-        }
-    }
-
-    private static final class Initializers extends ClassValue<Map<String, Method>> {
-        private final String prefix;
-
-        Initializers(String prefix) {
-            this.prefix = prefix;
-        }
-
-        @Override
-        protected Map<String, Method> computeValue(Class<?> type) {
-            Map<String, Method> methods = new HashMap<>();
-            OpenPackages.share(type);
-            for (Method each : type.getDeclaredMethods()) {
-                if (each.getName().startsWith(prefix) && each.trySetAccessible()) {
-                    methods.put(each.getName().substring(prefix.length()), each);
-                }
-            }
-            return methods;
         }
     }
 
@@ -155,22 +111,21 @@ public final class ConstructorValues {
     /** Names the comparators and clocks in a value that a constructor is about to assign to a saved field. */
     public static void assigned(@Nullable Object value, Class<?> owner, String field) {
         NAMED_FIELDS.get(owner).add(field);
-        List<Object> found = all(value);
-        int index = found.stream().anyMatch(ConstructorValues::isUnwoven) ? AMONG_ALL : 0;
+        List<Object> found = ComparatorSearch.all(value);
+        int index = found.stream().anyMatch(ComparatorSearch::isUnwoven) ? NamedValueLookup.AMONG_ALL : 0;
         for (Object each : found) {
-            boolean isUnsaveable = isUnsaveable(each);
-            if (isUnsaveable || (isUnwoven(each) && hasNothingToSave(each))) {
+            boolean isUnsaveable = ComparatorSearch.isUnsaveable(each);
+            if (isUnsaveable || (ComparatorSearch.isUnwoven(each) && ComparatorSearch.hasNothingToSave(each))) {
                 Name name = new Name(owner.getName(), field, index);
-                add(each, new Origin(name, INITIALIZERS.get(owner).containsKey(field)));
+                add(each, new Origin(name, FieldInitializers.hasFinal(owner, field)));
             }
-            if (isUnsaveable || index >= AMONG_ALL) {
+            if (isUnsaveable || index >= NamedValueLookup.AMONG_ALL) {
                 index++;
             }
         }
-        if (any && found.stream().anyMatch(Comparator.class::isInstance)) {
+        if (hasNamedValues && found.stream().anyMatch(Comparator.class::isInstance)) {
             StateTypes.hasNamedComparators = true;
-            WholeComparators.assigned(
-                    value, owner.getName(), field, INITIALIZERS.get(owner).containsKey(field));
+            WholeComparators.assigned(value, owner.getName(), field, FieldInitializers.hasFinal(owner, field));
         }
     }
 
@@ -226,18 +181,21 @@ public final class ConstructorValues {
     /** Returns whether a comparator is, or wraps, one that may be saved by name, and has no mutable data. */
     @Internal
     public static boolean needsName(Object order) {
-        return isNamed(order) || (all(order).stream().anyMatch(ConstructorValues::isNamed) && hasNothingToSave(order));
+        return isNamed(order)
+                || (ComparatorSearch.all(order).stream().anyMatch(ConstructorValues::isNamed)
+                        && ComparatorSearch.hasNothingToSave(order));
     }
 
     /** Returns whether an encoding has to save a comparator as data, since recovery may instantiate all of it. */
     @Internal
     public static boolean isData(Object order, StateWriter to) {
-        return all(order).stream().noneMatch(each -> isUnsaveable(each) || to.isExcluded(each));
+        return ComparatorSearch.all(order).stream()
+                .noneMatch(each -> ComparatorSearch.isUnsaveable(each) || to.isExcluded(each));
     }
 
     /** Writes a comparator by its {@linkplain WholeComparators whole name}. Returns false if it has none. */
     static boolean putWhole(Object order, StateWriter to) {
-        Name name = any ? WholeComparators.name(order, to) : null;
+        Name name = hasNamedValues ? WholeComparators.name(order, to) : null;
         StateTypes types = to.isForCall() ? null : to.types();
         Name constant =
                 name == null || types == null ? null : WholeComparators.constantInstead(order, name, to.sorted, types);
@@ -263,7 +221,7 @@ public final class ConstructorValues {
     @Internal
     public static void putReversed(Comparator<?> reversing, StateWriter to) {
         // The subclasses of the writer hash or compare the references.
-        Name name = any && to.getClass() == StateWriter.class && !to.collectsUnsaveable()
+        Name name = hasNamedValues && to.getClass() == StateWriter.class && !to.collectsUnsaveable()
                 ? WholeComparators.name(reversing, to)
                 : null;
         if (name == null || ComparatorConstants.isConstant(name)) {
@@ -309,7 +267,7 @@ public final class ConstructorValues {
     }
 
     private static void add(Object value, Origin origin) {
-        any = true;
+        hasNamedValues = true;
         Origins.BY_VALUE.merge(
                 value,
                 List.of(origin),
@@ -318,137 +276,9 @@ public final class ConstructorValues {
                         : Stream.concat(known.stream(), added.stream()).toList());
     }
 
-    /** Returns the comparators and clocks in a value by their indexes, with any index that a store may have. */
-    private static Map<Integer, Object> indexed(@Nullable Object value, StateTypes types) {
-        Map<Integer, Object> indexed = WholeComparators.indexed(value);
-        List<Object> all = all(value);
-        Predicate<Object> isExcluded =
-                each -> isUnwoven(each) && types.named(each.getClass().getName()) == null;
-        List<Object> unsaveable = within(value, isExcluded).stream()
-                .filter(each -> isUnsaveable(each) || isExcluded.test(each))
-                .toList();
-        // A class may have been unsaveable when the name was written. Only the last index then has a certain meaning,
-        // since it has counted all the others.
-        boolean isUnshifted = IntStream.range(0, unsaveable.size()).allMatch(i -> unsaveable.get(i) == all.get(i));
-        for (int i = 0; i < all.size(); i++) {
-            indexed.put(AMONG_ALL + i, all.get(i));
-            if (i < unsaveable.size()) {
-                indexed.put(i, unsaveable.get(i));
-            } else if (i == all.size() - 1 && isUnshifted && !wrapsAnother(all.get(i))) {
-                indexed.put(i, all.get(i));
-            }
-        }
-        return indexed;
-    }
-
-    /** Returns whether a comparator has a field for another one, which a stored name may stand for instead. */
-    private static boolean wrapsAnother(Object value) {
-        return FieldsSerializer.levels(value.getClass()).stream()
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
-                .anyMatch(each ->
-                        !Modifier.isStatic(each.getModifiers()) && Comparator.class.isAssignableFrom(each.getType()));
-    }
-
-    /** Returns the comparators and clocks {@linkplain #within within} a value. */
-    @Internal
-    public static List<Object> all(@Nullable Object value) {
-        return within(value, each -> false);
-    }
-
-    /**
-     * Finds the comparators and clocks in a value, except the saveable ones of the JDK and the supported libraries.
-     * Searches fields and wrappers, but not the elements of the JDK's collections.
-     *
-     * @param isOpaque tests whether to skip the contents of a comparator or clock
-     */
-    private static List<Object> within(@Nullable Object value, Predicate<Object> isOpaque) {
-        List<Object> found = new ArrayList<>(1);
-        search(value, new StateWriter(new ClassTable(), new CallNumbers()), each -> {
-            boolean counts = isUnsaveable(each) ? isNameable(each) : !LibraryTypes.isKnown(each.getClass());
-            if (counts && found.stream().noneMatch(known -> known == each)) {
-                found.add(each);
-            }
-            return counts && isOpaque.test(each);
-        });
-        return found;
-    }
-
-    /** Passes a value and the objects in it to a writer, with a {@linkplain StateWriter#unsaveable visitor}. */
-    @Internal
-    public static void search(@Nullable Object value, StateWriter to, Predicate<Object> visitor) {
-        to.unsaveable(visitor);
-        UndoLog paused = UndoLog.pause();
-        try {
-            to.putReference(value);
-            while (!to.queue().isEmpty()) {
-                Object next = to.queue().take();
-                Serializer serializer = Serializers.of(next);
-                if (serializer instanceof ElementsSerializer || serializer instanceof EntriesSerializer) {
-                    serializer.writeFields(next, 0, to);
-                } else if (!next.getClass().isArray() && !isDurable(serializer)) {
-                    serializer.write(next, to);
-                }
-            }
-        } catch (RuntimeException unsaveable) {
-            // The first save reports the failure, with the path to the value.
-        } finally {
-            UndoLog.resume(paused);
-        }
-    }
-
-    /** Returns whether a value is a clock, or leads to no mutable object that a name would fail to save. */
-    private static boolean hasNothingToSave(Object value) {
-        if (value instanceof InstantSource) {
-            return true;
-        }
-        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
-        to.unsaveable(each -> false);
-        UndoLog paused = UndoLog.pause();
-        try {
-            to.putObject(value);
-            while (!to.queue().isEmpty()) {
-                Object next = to.queue().take();
-                Serializer serializer = Serializers.of(next);
-                if (!isDurable(serializer)) {
-                    if (!serializer.descriptor().isFixed()) {
-                        return false;
-                    }
-                    serializer.write(next, to);
-                }
-            }
-            return true;
-        } catch (RuntimeException unsaveable) {
-            return false;
-        } finally {
-            UndoLog.resume(paused);
-        }
-    }
-
-    private static boolean isDurable(Serializer serializer) {
-        return serializer instanceof SaveableSerializer woven && woven.owns();
-    }
-
-    private static boolean isUnwoven(Object value) {
-        return LibraryTypes.isUnwoven(Serializers.of(value.getClass()));
-    }
-
-    /** Returns whether a value that {@link StateWriter#unsaveable} reports has no serializer. */
-    private static boolean isUnsaveable(Object value) {
-        Serializer serializer = Serializers.of(value.getClass());
-        return serializer instanceof RefusedSerializer || !serializer.isComparatorOrClock;
-    }
-
-    private static boolean isNameable(Object value) {
-        return value instanceof InstantSource
-                || (value instanceof Comparator
-                        && Stream.of(value.getClass().getDeclaredFields())
-                                .allMatch(each -> (each.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) != 0
-                                        || each.isSynthetic()));
-    }
-
     @Internal
     public static boolean isNamed(Object value) {
-        return any && Origins.BY_VALUE.containsKey(value);
+        return hasNamedValues && Origins.BY_VALUE.containsKey(value);
     }
 
     /**
@@ -477,7 +307,7 @@ public final class ConstructorValues {
 
     /** Writes a value whose class the allowlist excludes by its name. Returns false if it has none, or has state. */
     static boolean putExcluded(Object value, StateWriter to) {
-        return (isNamed(value) || hasNothingToSave(value)) && putNamed(value, to);
+        return (isNamed(value) || ComparatorSearch.hasNothingToSave(value)) && putNamed(value, to);
     }
 
     private static boolean putNamed(Object value, StateWriter to) {
@@ -502,7 +332,7 @@ public final class ConstructorValues {
     }
 
     private static List<Origin> origins(Object value) {
-        return any ? Origins.BY_VALUE.getOrDefault(value, List.of()) : List.of();
+        return hasNamedValues ? Origins.BY_VALUE.getOrDefault(value, List.of()) : List.of();
     }
 
     /** Returns the named values in the fields of a durable object, before recovery overwrites those fields. */
@@ -515,7 +345,7 @@ public final class ConstructorValues {
                     ? Instances.fieldsOf(level)
                     : List.<Field>of()) {
                 if (NAMED_FIELDS.get(level).contains(field.getName())) {
-                    Map<Integer, Object> indexed = indexed(Instances.get(field, root), types);
+                    Map<Integer, Object> indexed = NamedValueLookup.indexed(Instances.get(field, root), types);
                     // The index at the time of the assignment comes first, since the constructor may have added more.
                     indexed.values()
                             .forEach(value -> origins(value).forEach(each -> add(each.name, value, field, values)));
@@ -534,94 +364,6 @@ public final class ConstructorValues {
             EnumSerializer.formerNames(field)
                     .forEach(former -> values.putIfAbsent(new Name(name.owner, former, name.index), value));
         }
-    }
-
-    /** Gives a field that the stored object lacks the value of its initializer, if that can run alone. */
-    @Internal
-    public static void initialize(Field field, Object holder) {
-        if (canInitialize(field)) {
-            Instances.set(field, holder, evaluate(initializers(field), field.getDeclaringClass(), field.getName()));
-        }
-    }
-
-    /** Returns whether a field has an initializer that needs neither its object nor an argument. */
-    @Internal
-    public static boolean canInitialize(Field field) {
-        return Saveable.class.isAssignableFrom(field.getDeclaringClass())
-                && initializers(field).get(field.getDeclaringClass()).containsKey(field.getName());
-    }
-
-    private static Initializers initializers(Field field) {
-        return Modifier.isFinal(field.getModifiers()) ? INITIALIZERS : DEFAULTS;
-    }
-
-    private static @Nullable Object evaluate(Initializers methods, Class<?> owner, String field) {
-        try {
-            Object value = Objects.requireNonNull(methods.get(owner).get(field)).invoke(null);
-            if (!all(value).isEmpty()) {
-                assigned(value, owner, field);
-            }
-            return value != null && value.getClass() == Object.class ? new Monitor() : value;
-        } catch (ReflectiveOperationException failure) {
-            Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-            throw new StateReadException(
-                    "The initializer of " + owner.getName() + '.' + field + " throws " + cause, cause);
-        }
-    }
-
-    /** Returns the value with a name; null if no constructor sets it any more. */
-    @Internal
-    public static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> ofRoot) {
-        if (ComparatorConstants.isConstant(name)) {
-            return ComparatorConstants.resolve(name, types);
-        }
-        Class<?> owner = types.named(name.owner);
-        Object constructed = ofRoot.get(owner == null ? name : new Name(owner.getName(), name.field, name.index));
-        if (constructed != null) {
-            return constructed;
-        }
-        for (Field each : successors(name, owner, types)) {
-            Class<?> level = each.getDeclaringClass();
-            constructed = ofRoot.get(new Name(level.getName(), each.getName(), name.index));
-            if (constructed != null) {
-                return constructed;
-            }
-            if (INITIALIZERS.get(level).containsKey(each.getName())) {
-                constructed = indexed(evaluate(INITIALIZERS, level, each.getName()), types)
-                        .get(name.index);
-                if (constructed != null) {
-                    return constructed;
-                }
-            }
-        }
-        return null;
-    }
-
-    /** Returns the fields that have a stored name: in its class, or else the only one that has moved from there. */
-    private static List<Field> successors(Name name, @Nullable Class<?> owner, StateTypes types) {
-        Predicate<Field> isNamed = each -> each.getName().equals(name.field)
-                || EnumSerializer.formerNames(each).contains(name.field);
-        List<Field> own = owner == null
-                ? List.of()
-                : Instances.fieldsOf(owner).stream().filter(isNamed).toList();
-        if (!own.isEmpty()) {
-            return own;
-        }
-        List<Field> all = types.wovenClasses().stream()
-                .flatMap(each -> Instances.fieldsOf(each).stream())
-                .toList();
-        List<Field> qualified = all.stream()
-                .filter(each -> EnumSerializer.formerNames(each).contains(name.owner + '.' + name.field))
-                .toList();
-        List<Field> moved = all.stream()
-                .filter(each -> owner != null && isRelated(owner, each.getDeclaringClass()))
-                .filter(isNamed)
-                .toList();
-        return qualified.isEmpty() && moved.size() == 1 ? moved : qualified;
-    }
-
-    private static boolean isRelated(Class<?> one, Class<?> other) {
-        return one.isAssignableFrom(other) || other.isAssignableFrom(one);
     }
 
     private static final class Named extends Serializer {
@@ -643,7 +385,7 @@ public final class ConstructorValues {
         public Object make(StateReader from) {
             Name name = read(descriptor(), from, from.graph().types());
             int reversals = this != SERIALIZER && name.index > 0 ? name.index % 2 : 0;
-            Object value = resolve(
+            Object value = NamedValueLookup.resolve(
                     new Name(name.owner, name.field, name.index - reversals),
                     from.graph().types(),
                     from.graph().constructed());
@@ -665,12 +407,13 @@ public final class ConstructorValues {
             }
             if (ComparatorConstants.isConstant(name)) {
                 if (!(Serializers.of(value.getClass()) instanceof RefusedSerializer)) {
-                    any = true;
+                    hasNamedValues = true;
                     WholeComparators.recovered(value, from.graph().types());
                 }
             } else if (name.index < WholeComparators.FIRST) {
                 from.checkOrders();
-                if (WholeComparators.isNamed(value) || (name.index < AMONG_ALL && isUnwoven(value))) {
+                if (WholeComparators.isNamed(value)
+                        || (name.index < NamedValueLookup.AMONG_ALL && ComparatorSearch.isUnwoven(value))) {
                     from.graph().outdated(); // The stored index would change its meaning with the comparator.
                 }
             }

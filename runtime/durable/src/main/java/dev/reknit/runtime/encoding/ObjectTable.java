@@ -1,16 +1,16 @@
 package dev.reknit.runtime.encoding;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.types.Numbers;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.write.ComparedObjects;
 import dev.reknit.runtime.encoding.write.EditHistories;
 import dev.reknit.runtime.encoding.write.Fingerprints;
 import dev.reknit.runtime.encoding.write.GraphWalk;
-import dev.reknit.runtime.encoding.write.IdentityTable;
 import dev.reknit.runtime.encoding.write.NumberSet;
+import dev.reknit.runtime.encoding.write.TableKeeper;
 import dev.reknit.runtime.encoding.write.TrialEncoding;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CopyRules;
@@ -24,7 +24,6 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -32,26 +31,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the objects of one graph between checkpoints: the number of each object, which objects are saved, and the
- * numbers of their classes. An object's number never changes and is never reused.
+ * Assigns an id, its <i>number</i>, to each object in the state of one durable object, and knows which objects are
+ * saved. Stored records refer to objects by these numbers, so a number never changes and is never reused.
  *
- * <p>A {@link Marked} object stores its number in its mark, and from then on reports its writes to this table's
- * {@link Keeper}. All other objects are in an identity table, and must be {@linkplain #compare compared} to detect a
- * change: arrays, most mutable JDK objects, and objects that unwoven code may write.
+ * <p>An object with write barriers stores its number in a field of its own, its {@linkplain Marked mark}, and from then
+ * on reports its writes to this table's {@link TableKeeper}. All others are {@link ComparedObjects}: arrays, most
+ * mutable JDK objects, and objects that unwoven code may write. The {@linkplain dev.reknit.runtime.durable terms} owner
+ * and sharer apply to objects that several tables have numbered.
  *
  * <p>The caller holds the graph's lock. Only the keeper may be notified from any thread.
  *
  * @hidden Internal; not part of the API.
  */
 public final class ObjectTable extends Numbers {
-    private static final int FEW = 64;
-    private static final int LITTLE = 1 << 13;
-
-    /** Replaces the fingerprint of an array whose elements were written individually since the last comparison. */
-    private static final long OUTDATED = -1;
-
-    private final Marks marks;
-    private final IdentityTable others = new IdentityTable();
+    private final TableKeeper keeper;
+    private final ComparedObjects others = new ComparedObjects();
     private final ClassTable classes = new ClassTable();
     private final TrialEncoding trial = new TrialEncoding(this);
     private final EditHistories histories = new EditHistories(this);
@@ -65,22 +59,19 @@ public final class ObjectTable extends Numbers {
     /** The fingerprints of the saved woven objects, for an {@link Audit}. */
     private Fingerprints fingerprints = new Fingerprints();
 
-    private boolean gathers;
+    private boolean gathersReferred;
 
     /** The number of classes that every reader of the next commit already knows. */
     private int classesInLog;
 
-    /** The encoded size of the objects compared since the start of the last full comparison, in bytes. */
-    private long compared;
-
     /** Whether {@link #others} contains a {@link Marked} object. */
-    private boolean shared;
+    private boolean hasMarkedOthers;
 
     /** The newly numbered objects that other graphs may still contain. */
     private List<Marked> foreign = new ArrayList<>(0);
 
     /** Caches the last class for which {@link #reportsWrites} returned true. */
-    private @Nullable Class<?> told;
+    private @Nullable Class<?> lastReportingClass;
 
     private long next = 1;
 
@@ -88,7 +79,7 @@ public final class ObjectTable extends Numbers {
     private @Nullable WrittenHash writtenHash;
 
     /** Whether this table only reads a graph that another table owns, and so must not change the marks. */
-    private boolean looksOn;
+    private boolean isReadOnly;
 
     /** Receives the writes made outside of scopes. It is called by the writing thread, and must not block. */
     public interface Listener {
@@ -148,14 +139,14 @@ public final class ObjectTable extends Numbers {
 
     /** Creates an empty table that reports writes to a listener. */
     public ObjectTable(Listener listener) {
-        marks = new Marks(listener);
+        keeper = new TableKeeper(listener);
     }
 
     /** Creates an empty table that does not mark objects, to read a graph that another table owns. */
     public static ObjectTable lookingOn() {
         ObjectTable table = new ObjectTable();
-        table.looksOn = true;
-        table.shared = true;
+        table.isReadOnly = true;
+        table.hasMarkedOthers = true;
         return table;
     }
 
@@ -172,92 +163,9 @@ public final class ObjectTable extends Numbers {
         return writtenHash;
     }
 
-    private static final class Marks extends Keeper {
-        private final Listener listener;
-
-        /**
-         * The maps that have a {@link KeyCount}, held weakly and compared by identity; null until the first such map is
-         * added.
-         */
-        private volatile @Nullable Map<Object, Boolean> counted;
-
-        Marks(Listener listener) {
-            this.listener = listener;
-        }
-
-        @Override
-        protected void told(Marked object) {
-            listener.written(object);
-        }
-
-        @Override
-        protected boolean told(Marked collection, @Nullable Object key) {
-            // Report an individual key only if it can be matched by its bytes. For any other key, the stored key object
-            // is needed, and after a removal only an undo log still has that object.
-            return Keys.isFoundByBytes(collection, key) && listener.written(collection, key);
-        }
-
-        @Override
-        protected boolean handedOut(Marked holder, @Nullable Object part) {
-            if (part == null && KeyCount.isKept(holder)) {
-                addCounted(holder);
-            }
-            listener.handedOut(part == null ? holder : part);
-            return true;
-        }
-
-        private synchronized void addCounted(Object map) {
-            if (counted == null) {
-                counted = Caffeine.newBuilder()
-                        .weakKeys()
-                        .executor(Runnable::run)
-                        .<Object, Boolean>build()
-                        .asMap();
-            }
-            counted.put(map, true);
-        }
-
-        void compareCounted(Consumer<Object> changed) {
-            Map<Object, Boolean> maps = counted;
-            if (maps != null) {
-                maps.keySet().stream().filter(KeyCount::takeChanged).forEach(changed);
-            }
-        }
-
-        @Override
-        protected void sharedWritten(Object part) {
-            listener.sharedWritten(part);
-        }
-
-        @Override
-        protected boolean allowsTakeover() {
-            return listener.allowsTakeover();
-        }
-
-        @Override
-        protected boolean isClosed() {
-            return listener.isClosed();
-        }
-
-        @Override
-        protected void toldOfOrder(Marked table) {
-            listener.reordered(table);
-        }
-
-        @Override
-        protected void takenBack() {
-            listener.takenBackByAnother();
-        }
-
-        @Override
-        public String toString() {
-            return listener.toString();
-        }
-    }
-
     /** Returns the listener behind a keeper, or null if the keeper does not belong to an {@code ObjectTable}. */
     public static @Nullable Listener listener(Keeper keeper) {
-        return keeper instanceof Marks marks ? marks.listener : null;
+        return keeper instanceof TableKeeper own ? own.listener : null;
     }
 
     /**
@@ -304,8 +212,8 @@ public final class ObjectTable extends Numbers {
         while (!walk.isDone() && !parts.isEmpty()) {
             Object next = walk.next();
             if (parts.remove(next)) {
-                if (next instanceof Marked marked && marks.number(marked) != 0) {
-                    boolean unused = marks.takeOver(marked, marks.number(marked));
+                if (next instanceof Marked marked && keeper.number(marked) != 0) {
+                    boolean unused = keeper.takeOver(marked, keeper.number(marked));
                 }
                 reached.accept(next);
             }
@@ -329,7 +237,7 @@ public final class ObjectTable extends Numbers {
      * them while the object was elsewhere.
      */
     void shareUnmarkedIn(Object part) {
-        if (!marks.sharesWithOthers(part) || !marks.allowsTakeover()) {
+        if (!keeper.sharesWithOthers(part) || !keeper.allowsTakeover()) {
             return;
         }
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
@@ -337,7 +245,7 @@ public final class ObjectTable extends Numbers {
         while (!ahead.isEmpty()) {
             forEachCompared(ahead.remove(), each -> {
                 // The walk ends at an object that is registered already, or its cost would be quadratic.
-                if (!(each instanceof Marked) && seen.add(each) && marks.shareUnmarked(each, part)) {
+                if (!(each instanceof Marked) && seen.add(each) && keeper.shareUnmarked(each, part)) {
                     ahead.add(each);
                 }
             });
@@ -346,7 +254,7 @@ public final class ObjectTable extends Numbers {
 
     /** Returns the keeper that this table's marks refer to. */
     public Keeper keeper() {
-        return marks;
+        return keeper;
     }
 
     @Internal
@@ -358,8 +266,8 @@ public final class ObjectTable extends Numbers {
     @Internal
     public long number(Object object) {
         if (object instanceof Marked marked) {
-            long number = marks.number(marked);
-            return number != 0 || !shared ? number : others.find(object);
+            long number = keeper.number(marked);
+            return number != 0 || !hasMarkedOthers ? number : others.find(object);
         }
         return others.find(object);
     }
@@ -371,7 +279,7 @@ public final class ObjectTable extends Numbers {
         if (number == 0 || !saved.has(number)) {
             return 0;
         }
-        if (gathers) {
+        if (gathersReferred) {
             referred.add(number);
         }
         return number;
@@ -389,7 +297,7 @@ public final class ObjectTable extends Numbers {
             put(object, number);
             return number;
         }
-        if (!looksOn && object instanceof Marked marked && marks.number(marked) == 0) {
+        if (!isReadOnly && object instanceof Marked marked && keeper.number(marked) == 0) {
             boolean unused = claim(marked, known); // The object had left the graph, and has returned.
         }
         watch(object, known);
@@ -404,7 +312,7 @@ public final class ObjectTable extends Numbers {
         if (number == 0 || !saved.has(number)) {
             return -add(object, number);
         }
-        if (gathers) {
+        if (gathersReferred) {
             referred.add(number);
         }
         return number;
@@ -433,17 +341,17 @@ public final class ObjectTable extends Numbers {
      */
     public boolean watch(Object object) {
         return object instanceof Marked marked
-                && ((marked.reknit$mark() < 0 && marks.keeps(marked)) || marks.keep(marked, marks.number(marked)));
+                && ((marked.reknit$mark() < 0 && keeper.keeps(marked)) || keeper.keep(marked, keeper.number(marked)));
     }
 
     /** Registers an object as saved under a given number. */
     @Internal
     public void put(Object object, long number) {
-        if (looksOn || !(object instanceof Marked marked && claim(marked, number) && reportsWrites(object))) {
+        if (isReadOnly || !(object instanceof Marked marked && claim(marked, number) && reportsWrites(object))) {
             others.put(object, number);
-            shared |= object instanceof Marked;
+            hasMarkedOthers |= object instanceof Marked;
             if (!(object instanceof Marked)) {
-                marks.listener.numbered(object);
+                keeper.listener.numbered(object);
             }
         }
         saved.add(number);
@@ -455,8 +363,8 @@ public final class ObjectTable extends Numbers {
      * number.
      */
     private boolean claim(Marked object, long number) {
-        boolean owns = marks.takeOver(object, number);
-        if (owns ? Keeper.isShared(object) : marks.share(object)) {
+        boolean owns = keeper.takeOver(object, number);
+        if (owns ? Keeper.isShared(object) : keeper.share(object)) {
             foreign.add(object);
         }
         return owns;
@@ -465,21 +373,21 @@ public final class ObjectTable extends Numbers {
     /** Returns whether every write to an object is reported or recorded in an undo log. */
     @Internal
     public boolean reportsWrites(Object object) {
-        if (object.getClass() == told) {
+        if (object.getClass() == lastReportingClass) {
             return true;
         }
         boolean is = object instanceof Marked && !CopyRules.isCopied(object);
-        told = is ? object.getClass() : told;
+        lastReportingClass = is ? object.getClass() : lastReportingClass;
         return is;
     }
 
     /** Re-arms write reporting for a numbered object. */
     @Internal
     public void watch(Object object, long number) {
-        if (object instanceof Marked marked && marked.reknit$mark() >= 0 && marks.number(marked) == number) {
-            boolean unused = marks.keep(marked, number);
-        } else if (!looksOn && object instanceof Marked marked && Keeper.isShared(marked)) {
-            boolean unused = marks.keep(marked, marks.number(marked));
+        if (object instanceof Marked marked && marked.reknit$mark() >= 0 && keeper.number(marked) == number) {
+            boolean unused = keeper.keep(marked, number);
+        } else if (!isReadOnly && object instanceof Marked marked && Keeper.isShared(marked)) {
+            boolean unused = keeper.keep(marked, keeper.number(marked));
         }
     }
 
@@ -544,7 +452,7 @@ public final class ObjectTable extends Numbers {
 
     /** Sets whether to record the already saved objects that encodings refer to. */
     public void gatherReferred(boolean now) {
-        gathers = now;
+        gathersReferred = now;
     }
 
     /** Passes the recorded numbers to a consumer. */
@@ -568,13 +476,13 @@ public final class ObjectTable extends Numbers {
      *
      * @return whether strong references remain
      */
-    public boolean letGo(int most) {
-        return others.weaken(most);
+    public boolean letGo(int max) {
+        return others.weaken(max);
     }
 
     /** Returns whether any object must be compared to detect its changes. */
     public boolean compares() {
-        return others.places() > 0 || marks.counted != null;
+        return others.places() > 0 || keeper.hasCounted();
     }
 
     /**
@@ -584,23 +492,13 @@ public final class ObjectTable extends Numbers {
      * @param changed receives the objects that differ from their last fingerprint
      */
     public void compare(Predicate<Object> known, Consumer<Object> changed) {
-        marks.compareCounted(changed);
-        compared = 0;
-        for (int i = 0; i < others.places(); i++) {
-            Object object = others.at(i);
-            if (object != null && !known.test(object) && isCompared(object) && !isAsBefore(i, object)) {
-                changed.accept(object);
-            }
-        }
+        keeper.compareCounted(changed);
+        others.compare(trial, known, changed);
     }
 
     /** Notes that elements of an array were written, without reading it. Returns false if the array is unknown. */
     public boolean outdate(Object array) {
-        int place = others.places() == 0 ? -1 : others.place(array);
-        if (place >= 0) {
-            others.print(place, OUTDATED);
-        }
-        return place >= 0;
+        return others.outdate(array);
     }
 
     /**
@@ -608,22 +506,12 @@ public final class ObjectTable extends Numbers {
      * ones may have changed unnoticed.
      */
     public void takeOutdated(Consumer<Object> to) {
-        for (int i = 0; i < others.places(); i++) {
-            Object array = others.print(i) == OUTDATED ? others.at(i) : null;
-            if (array != null && !isAsBefore(i, array)) {
-                to.accept(array);
-            }
-        }
+        others.takeOutdated(trial, to);
     }
 
     /** Takes the first fingerprint of the objects that have none yet. */
     public void lookAtNew() {
-        for (int i = 0; i < others.places(); i++) {
-            Object object = others.print(i) == 0 ? others.at(i) : null;
-            if (object != null && isCompared(object)) {
-                boolean unused = isAsBefore(i, object);
-            }
-        }
+        others.fingerprintNew(trial);
     }
 
     /**
@@ -633,15 +521,10 @@ public final class ObjectTable extends Numbers {
      *     records its changes
      */
     public boolean isChanged(Object object, boolean otherwise) {
-        if (reportsWrites(object) || !isCompared(object)) {
+        if (reportsWrites(object) || !ComparedObjects.isCompared(object)) {
             return (KeyCount.isKept(object) && KeyCount.takeChanged(object)) || otherwise;
         }
-        int place = others.places() == 0 ? -1 : others.place(object);
-        if (place < 0) {
-            return false;
-        }
-        boolean same = isAsBefore(place, object);
-        return others.print(place) == 0 ? otherwise : !same;
+        return others.isChanged(trial, object, otherwise);
     }
 
     /** Returns the number of a saved object, and records that the journal refers to it; 0 for an unsaved object. */
@@ -661,7 +544,7 @@ public final class ObjectTable extends Numbers {
     public void forEachCompared(Object holder, Consumer<Object> to) {
         if (!isOfAnother(holder)) {
             trial.forEachHeld(holder, each -> {
-                if (each instanceof Record || (!reportsWrites(each) && isCompared(each))) {
+                if (each instanceof Record || (!reportsWrites(each) && ComparedObjects.isCompared(each))) {
                     to.accept(each);
                 }
             });
@@ -695,7 +578,7 @@ public final class ObjectTable extends Numbers {
 
     /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */
     public boolean isNew(Object object) {
-        return number(object) == 0 && !reportsWrites(object) && isCompared(object);
+        return number(object) == 0 && !reportsWrites(object) && ComparedObjects.isCompared(object);
     }
 
     /** Returns whether an object has been seen in the graph, saved or not. */
@@ -709,18 +592,9 @@ public final class ObjectTable extends Numbers {
         return number != 0 && saved.has(number);
     }
 
-    /**
-     * Returns whether an object must be compared to detect its changes. Tracked collections are never compared, not
-     * even those without a mark, which come from an earlier runtime.
-     */
-    private static boolean isCompared(Object object) {
-        return !(object instanceof TrackedCollection) && Serializers.of(object).changes();
-    }
-
     /** Like {@link #compare}, before a call. An object that cannot be saved counts as unchanged. */
     public void compareBeforeCall(Consumer<Object> changed) {
-        compared = 0;
-        compareRange(0, others.places(), any -> false, changed);
+        others.compareBeforeCall(trial, changed);
     }
 
     /**
@@ -729,31 +603,12 @@ public final class ObjectTable extends Numbers {
      */
     @Internal
     public int compareRange(int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
-        for (int i = from; i < Math.min(to, others.places()); i++) {
-            Object object = others.at(i);
-            if (object != null
-                    && !skipped.test(object)
-                    && isCompared(object)
-                    && !isAsBefore(i, object)
-                    && others.print(i) != 0) {
-                changed.accept(object);
-            }
-        }
-        return Math.min(from, others.places());
+        return others.compareRange(trial, from, to, skipped, changed);
     }
 
     /** Returns whether the compared objects are few and small enough to compare them on every call. */
     public boolean comparesLittle() {
-        return others.places() <= FEW && compared <= LITTLE && marks.listener.allowsFallbacks();
-    }
-
-    private boolean isAsBefore(int place, Object object) {
-        // An object that cannot be saved gets the fingerprint 0; the next encoding reports the failure.
-        long print = trial.write(object) ? trial.print() : 0;
-        compared += trial.length();
-        boolean same = print != 0 && print == others.print(place);
-        others.print(place, print);
-        return same;
+        return others.isSmall() && keeper.listener.allowsFallbacks();
     }
 
     /** Returns the scratch encoder that compares objects with their saved bytes. */
@@ -779,7 +634,7 @@ public final class ObjectTable extends Numbers {
 
     /** Returns the number of a woven object that reports its writes to this table; 0 for other objects. */
     private long wovenNumber(Object object) {
-        return object instanceof Saveable && reportsWrites(object) ? marks.number((Marked) object) : 0;
+        return object instanceof Saveable && reportsWrites(object) ? keeper.number((Marked) object) : 0;
     }
 
     /** Stores the fingerprint of the object that the {@link #trial} has just encoded, for the next comparison. */
@@ -793,7 +648,7 @@ public final class ObjectTable extends Numbers {
         }
         int place = others.place(object);
         if (place >= 0) {
-            others.print(place, trial.print());
+            others.fingerprint(place, trial.print());
         }
     }
 }

@@ -2,13 +2,10 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.AfterRecovery;
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.types.ElementTypes;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
+import dev.reknit.runtime.encoding.types.GenericFields;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
-import dev.reknit.runtime.encoding.types.ResolvedType;
 import dev.reknit.runtime.encoding.types.Serializers;
-import dev.reknit.runtime.encoding.types.TypeArguments;
-import dev.reknit.runtime.encoding.types.Variable;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
@@ -17,16 +14,14 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The post-recovery step for the objects of one class. Checks their collections and generic objects against the
- * declared type arguments, which may have changed since they were saved, and calls their {@link AfterRecovery} methods.
+ * The last step of recovery for the objects of one class: calls their {@link AfterRecovery} methods, after {@link
+ * GenericFields} has checked the loaded values. It applies to every class that is saved field by field, except those of
+ * the supported libraries.
  *
  * @hidden Internal; not part of the API.
  */
@@ -48,35 +43,15 @@ public final class Settling {
         }
     };
 
-    private record Declared(Field field, Variable variable, ResolvedType type) {
-        Declared(Field field, ResolvedType type) {
-            this(field, Variable.of(field), type);
-        }
-    }
-
-    private final List<Declared> collections = new ArrayList<>();
-    private final List<Declared> generic = new ArrayList<>();
-    private final List<Field> numbers = new ArrayList<>();
+    private final GenericFields generics;
     private final List<Method> methods = new ArrayList<>();
 
     private Settling(Class<?> type) {
-        TypeArguments.of(type).forEach((field, resolved) -> generic.add(new Declared(field, resolved)));
+        generics = new GenericFields(type);
         for (Class<?> each = type; hasSavedFields(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
-            for (Field field : each.getDeclaredFields()) {
-                if (isAssignableNumber(field) && FieldsSerializer.isDropped(field, type)) {
-                    field.setAccessible(true);
-                    numbers.add(field);
-                }
-                if (isSaved(field)
-                        && field.getGenericType() instanceof ParameterizedType
-                        && ElementTypes.hasElements(field.getType())) {
-                    field.setAccessible(true);
-                    collections.add(new Declared(field, ResolvedType.of(field.getGenericType(), Map.of())));
-                }
-            }
             for (Method method : each.getDeclaredMethods()) {
-                if (!each.isRecord() && method.isAnnotationPresent(AfterRecovery.class) && isLast(method)) {
+                if (!each.isRecord() && method.isAnnotationPresent(AfterRecovery.class) && isNotOverridden(method)) {
                     method.setAccessible(true);
                     methods.add(0, method);
                 }
@@ -100,33 +75,11 @@ public final class Settling {
         return DeclaredField.role(field).isSaved();
     }
 
-    private static boolean isAssignableNumber(Field field) {
-        return (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0
-                && !field.isSynthetic()
-                && (field.getType() == int.class || field.getType() == Integer.class);
-    }
-
-    /** Resets the unsaved integer fields, which may cache a hash code. Returns whether any of them was set. */
-    @Internal
-    public boolean forgetNumbers(Object object) {
-        boolean any = false;
-        try {
-            for (Field each : numbers) {
-                Integer empty = each.getType() == int.class ? Integer.valueOf(0) : null;
-                any |= !Objects.equals(each.get(object), empty);
-                each.set(object, empty);
-            }
-        } catch (IllegalAccessException impossible) {
-            throw new AssertionError(impossible);
-        }
-        return any;
-    }
-
     /**
      * Returns whether a method is not overridden. Overridden methods are skipped, so that the override is called only
      * once.
      */
-    private boolean isLast(Method method) {
+    private boolean isNotOverridden(Method method) {
         return Modifier.isPrivate(method.getModifiers())
                 || methods.stream()
                         .noneMatch(each ->
@@ -140,7 +93,7 @@ public final class Settling {
 
     /** Returns whether the class has {@link AfterRecovery} methods. */
     @Internal
-    public boolean asks() {
+    public boolean hasCallbacks() {
         return !methods.isEmpty();
     }
 
@@ -153,32 +106,7 @@ public final class Settling {
      */
     @Internal
     public boolean convert(Object object, boolean constructed) {
-        boolean converted = false;
-        try {
-            for (Declared each : collections) {
-                ElementTypes types = new ElementTypes(each.variable());
-                Object before = each.field().get(object);
-                Object now = types.convert(each.type(), before);
-                if (now != before) {
-                    replace(each.field(), object, now, constructed);
-                }
-                converted |= types.hasConverted();
-            }
-            for (Declared each : generic) {
-                TypeArguments.check(each.variable(), each.type(), each.field().get(object));
-            }
-        } catch (IllegalAccessException impossible) {
-            throw new AssertionError(impossible);
-        }
-        return converted;
-    }
-
-    private static void replace(Field field, Object holder, @Nullable Object value, boolean constructed)
-            throws IllegalAccessException {
-        if (holder instanceof Record || (constructed && Modifier.isFinal(field.getModifiers()))) {
-            throw ElementTypes.unchangeable(Variable.of(field));
-        }
-        field.set(holder, value);
+        return generics.convert(object, constructed);
     }
 
     /** Calls the {@link AfterRecovery} methods of an object. */

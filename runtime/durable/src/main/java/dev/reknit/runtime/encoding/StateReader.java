@@ -37,7 +37,7 @@ public final class StateReader extends ByteInput {
     private static final int MAX_DEPTH = 200;
 
     /** A stored size up to this number is trusted without checking it against the length of the input. */
-    private static final int FEW = 1 << 16;
+    private static final int MAX_TRUSTED_SIZE = 1 << 16;
 
     private final ReadContext graph;
 
@@ -448,7 +448,8 @@ public final class StateReader extends ByteInput {
      */
     @Internal
     public int takeSize() {
-        return Math.max(0, Math.min(takeInt(), Math.max(FEW, graph.stored().size())));
+        return Math.max(
+                0, Math.min(takeInt(), Math.max(MAX_TRUSTED_SIZE, graph.stored().size())));
     }
 
     /** Like {@link #takeSize}, without advancing. Returns 0 if the stored fields do not begin with a size. */

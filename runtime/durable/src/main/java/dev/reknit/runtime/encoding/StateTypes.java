@@ -160,7 +160,8 @@ public final class StateTypes {
     }
 
     /** Returns the woven classes that are allowed so far, with their woven superclasses. */
-    List<Class<?>> wovenClasses() {
+    @Internal
+    public List<Class<?>> wovenClasses() {
         return byName.values().stream()
                 .flatMap(each -> FieldsSerializer.levels(each).stream())
                 .filter(Saveable.class::isAssignableFrom)

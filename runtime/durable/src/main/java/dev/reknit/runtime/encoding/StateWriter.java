@@ -192,7 +192,8 @@ public class StateWriter extends ByteOutput {
      * Passes values without a serializer to a visitor, instead of rejecting them. The visitor also receives the other
      * comparators and clocks from outside the JDK, and returns whether to skip their contents.
      */
-    void unsaveable(Predicate<Object> to) {
+    @Internal
+    public void unsaveable(Predicate<Object> to) {
         unsaveable = to;
     }
 

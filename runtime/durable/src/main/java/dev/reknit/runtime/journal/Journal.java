@@ -74,7 +74,7 @@ public final class Journal {
     private boolean replaying;
 
     /** Whether the replayed call was rolled back. */
-    private boolean takenBack;
+    private boolean rolledBack;
 
     /** The arguments of the replayed call that are parts of the state. */
     private Collection<Object> replayedParts = List.of();
@@ -339,7 +339,7 @@ public final class Journal {
         replaying = true;
         replayedParts = parts;
         ofFirstVersion = !entry.returned();
-        takenBack = false;
+        rolledBack = false;
     }
 
     /** Returns whether the application has shut down cleanly after a position. */
@@ -354,11 +354,11 @@ public final class Journal {
 
     /** Returns whether the replayed call was rolled back. */
     public boolean wasTakenBack() {
-        return takenBack;
+        return rolledBack;
     }
 
     public void takenBack() {
-        takenBack = true;
+        rolledBack = true;
     }
 
     /** Returns the writer for the arguments of the next entry. */

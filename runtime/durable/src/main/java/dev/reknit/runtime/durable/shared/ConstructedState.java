@@ -211,7 +211,7 @@ final class ConstructedState {
     }
 
     private static boolean isRebuilt(Class<?> type) {
-        return Settling.of(type).asks();
+        return Settling.of(type).hasCallbacks();
     }
 
     /** Returns the object, and the parts that a reload fills in place: those that it reaches through final fields. */

@@ -210,7 +210,7 @@ final class DeferredContents {
         for (int slot = 0; slot < stored.slots().count(); slot++) {
             Object made = stored.slots().objects[slot];
             if (made != null && Settling.concerns(made) && !constructed.get(slot) && graph.isNew(slot)) {
-                any |= Settling.of(made.getClass()).forgetNumbers(made);
+                any |= CachedHashCodes.clear(made);
             }
         }
         return any;

@@ -27,6 +27,7 @@ import dev.reknit.runtime.encoding.types.CopiedComponent;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.GeneratedSubclassSerializer;
+import dev.reknit.runtime.encoding.types.NamedValueLookup;
 import dev.reknit.runtime.encoding.types.ReadContext;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
@@ -283,8 +284,7 @@ public final class ObjectLoader implements ReadContext {
     }
 
     private boolean canResolve(StoredClass type, ByteInput in) {
-        return ConstructorValues.resolve(ConstructorValues.read(type.descriptor, in, types), types, constructed)
-                != null;
+        return NamedValueLookup.resolve(ConstructorValues.read(type.descriptor, in, types), types, constructed) != null;
     }
 
     @Override
@@ -515,7 +515,7 @@ public final class ObjectLoader implements ReadContext {
                                 && !given.get(i)
                                 && underWay.get(i)
                                 && ResolvedClass.of(typeOf(i)).mapping() != null);
-                if (notifies && made != root && settling.asks()) {
+                if (notifies && made != root && settling.hasCallbacks()) {
                     recovered.add(made);
                 }
             }

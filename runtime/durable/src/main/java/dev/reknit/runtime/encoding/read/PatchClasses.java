@@ -102,7 +102,7 @@ final class PatchClasses {
         Class<?> type = serializer.type();
         boolean mayHaveUnsaved =
                 independent.contains(type) || (serializer instanceof SaveableSerializer woven && woven.owns());
-        allowPatches &= !Settling.of(type).asks();
+        allowPatches &= !Settling.of(type).hasCallbacks();
         for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 if (Settling.isSaved(field)) {

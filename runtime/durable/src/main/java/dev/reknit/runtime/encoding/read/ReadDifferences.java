@@ -61,7 +61,7 @@ public final class ReadDifferences {
             }
             if (!isReal
                     && !typeArguments.containsKey(made.getClass())
-                    && Settling.of(made.getClass()).asks()) {
+                    && Settling.of(made.getClass()).hasCallbacks()) {
                 to.accept(new Difference(
                         Effect.UNCHECKED, made.getClass().getName(), "Its @AfterRecovery methods were not called."));
             }

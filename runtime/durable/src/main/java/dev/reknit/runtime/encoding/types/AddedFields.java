@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -23,12 +22,12 @@ public final class AddedFields {
         }
         boolean any = false;
         for (int each : from.addedFinals()) {
-            any |= isConstructed || ConstructorValues.canInitialize(serializer.field(each));
+            any |= isConstructed || FieldInitializers.canInitialize(serializer.field(each));
         }
         for (int each : from.added()) {
-            any |= isConstructed || ConstructorValues.canInitialize(serializer.field(each));
+            any |= isConstructed || FieldInitializers.canInitialize(serializer.field(each));
             if (!isConstructed) {
-                ConstructorValues.initialize(serializer.field(each), made);
+                FieldInitializers.initialize(serializer.field(each), made);
             }
         }
         return any;
@@ -37,6 +36,6 @@ public final class AddedFields {
     /** Returns whether recovery runs the initializer of an added field, in an object that it creates. */
     static boolean isInitialized(Field field, StateTypes types) {
         return (Modifier.isFinal(field.getModifiers()) || types.initializesAddedFields())
-                && ConstructorValues.canInitialize(field);
+                && FieldInitializers.canInitialize(field);
     }
 }

@@ -27,9 +27,8 @@ public record CopiedComponent(
      *
      * @throws StateReadException if the copy is unmodifiable
      */
-    @SuppressWarnings("unchecked")
-    public // The copy has the same element types as the original.
-    void complete() {
+    @SuppressWarnings("unchecked") // The copy has the same element types as the original.
+    public void complete() {
         if (sizeOf(given) == size) {
             return;
         }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Shape;
@@ -99,7 +98,7 @@ public final class FieldDifferences {
 
     private static String adviceForUnset(Field field) {
         String cause;
-        if (ConstructorValues.canInitialize(field)) {
+        if (FieldInitializers.canInitialize(field)) {
             cause =
                     "its initializer does not run. Set @Checkpointed(initializeAddedFields = true) on the durable class, or make the field final.";
         } else if (Shape.isWoven(field.getDeclaringClass())) {

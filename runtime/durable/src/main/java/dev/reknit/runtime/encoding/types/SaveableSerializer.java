@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Key;
-import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.StateReadException;
@@ -184,7 +183,7 @@ public final class SaveableSerializer extends Serializer {
         try {
             Object made = (Object) constructor.invokeExact(from);
             for (int each : from.addedFinals()) {
-                ConstructorValues.initialize(field(each), made);
+                FieldInitializers.initialize(field(each), made);
             }
             return made;
         } catch (RuntimeException | Error e) {

@@ -67,7 +67,7 @@ public final class WholeComparators {
     /** @param collections receives the sorted collections of the JDK, with their comparators */
     private static Map<Integer, Object> indexed(@Nullable Object value, Map<Object, Object> collections) {
         Map<Integer, Object> found = new HashMap<>();
-        ConstructorValues.search(
+        ComparatorSearch.search(
                 value,
                 new StateWriter(new ClassTable(), new CallNumbers()) {
                     @Override
@@ -226,7 +226,7 @@ public final class WholeComparators {
 
     /** Returns whether a wrapper contains the whole comparator of a field other than its own. */
     private static boolean wrapsWhole(Object order) {
-        List<Object> parts = ConstructorValues.all(order);
+        List<Object> parts = ComparatorSearch.all(order);
         List<String> own = parts.stream().map(each -> each.getClass().getName()).toList();
         return parts.stream()
                 .flatMap(each -> Stream.ofNullable(NAMES.get(each)))

@@ -26,11 +26,11 @@ public final class Fingerprints {
     }
 
     /** Returns whether an object has the given fingerprint. */
-    public boolean is(long number, long print) {
-        return page(number)[place(number)] == folded(print);
+    public boolean is(long number, long fingerprint) {
+        return page(number)[place(number)] == folded(fingerprint);
     }
 
-    public void put(long number, long print) {
+    public void put(long number, long fingerprint) {
         int at = Math.toIntExact(number >>> PAGE_BITS);
         if (at >= pages.length) {
             pages = Arrays.copyOf(pages, Math.max(at + 1, pages.length * 2));
@@ -41,7 +41,7 @@ public final class Fingerprints {
             pages[at] = page;
         }
         count += page[place(number)] == NONE ? 1 : 0;
-        page[place(number)] = folded(print);
+        page[place(number)] = folded(fingerprint);
     }
 
     public void remove(long number) {
@@ -65,8 +65,8 @@ public final class Fingerprints {
         return (int) number & (PAGE - 1);
     }
 
-    private static int folded(long print) {
-        int half = Long.hashCode(print);
+    private static int folded(long fingerprint) {
+        int half = Long.hashCode(fingerprint);
         return half == NONE ? 1 : half;
     }
 }

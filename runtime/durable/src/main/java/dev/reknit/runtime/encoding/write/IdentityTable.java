@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Objects are stored in insertion order, with a separate index by identity hash. They are held strongly until
  * {@link #weaken} is called: creating weak references takes time, so that is done when no call is waiting.
  */
-public final class IdentityTable {
+public class IdentityTable {
     private static final int MIN_BITS = 4;
 
     // Shared initial arrays. Most states have no untracked part, so real arrays are allocated only for the first entry.
@@ -34,7 +34,7 @@ public final class IdentityTable {
     private int shift = Integer.SIZE - 1;
 
     /**
-     * The objects, in insertion order. The first {@link #let} entries are weak {@link Known} references, and the others
+     * The objects, in insertion order. The first {@link #weakCount} entries are weak {@link Known} references, and the others
      * are the objects themselves. The length of this array is the capacity of the index.
      */
     private @Nullable Object[] objects = NO_OBJECTS;
@@ -44,7 +44,7 @@ public final class IdentityTable {
     private int count;
 
     /** The number of entries that are held weakly. */
-    private int let;
+    private int weakCount;
 
     private static final class Known extends WeakReference<Object> {
         Known(Object object) {
@@ -118,11 +118,11 @@ public final class IdentityTable {
     }
 
     /** Returns the fingerprint of the object at a position, or 0 if it has none. */
-    public long print(int place) {
+    public long fingerprint(int place) {
         return fingerprints[place];
     }
 
-    public void print(int place, long now) {
+    public void fingerprint(int place, long now) {
         fingerprints[place] = now;
     }
 
@@ -139,11 +139,11 @@ public final class IdentityTable {
     private void ensureCapacity() {
         int[] placesAfter = new int[count];
         int retained = 0;
-        int retainedLet = 0;
+        int retainedWeak = 0;
         for (int i = 0; i < count; i++) {
             if (isThere(i)) {
                 placesAfter[i] = ++retained;
-                retainedLet = i < let ? retained : retainedLet;
+                retainedWeak = i < weakCount ? retained : retainedWeak;
             }
         }
         int bits = Math.max(MIN_BITS, 1 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(retained, 1) - 1));
@@ -165,7 +165,7 @@ public final class IdentityTable {
         numbers = newNumbers;
         fingerprints = newFingerprints;
         count = retained;
-        let = retainedLet;
+        weakCount = retainedWeak;
         for (long each : oldIndex) {
             if (each != 0 && placesAfter[(int) each - 1] != 0) {
                 note((int) (each >>> Integer.SIZE), placesAfter[(int) each - 1]);
@@ -178,12 +178,12 @@ public final class IdentityTable {
      *
      * @return whether strong references remain
      */
-    public boolean weaken(int most) {
-        int end = (int) Math.min(count, (long) let + most);
-        while (let < end) {
-            objects[let] = new Known(objects[let]);
-            let++;
+    public boolean weaken(int max) {
+        int end = (int) Math.min(count, (long) weakCount + max);
+        while (weakCount < end) {
+            objects[weakCount] = new Known(objects[weakCount]);
+            weakCount++;
         }
-        return let < count;
+        return weakCount < count;
     }
 }

@@ -1,0 +1,121 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
+import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.state.UndoLog;
+import java.lang.reflect.Modifier;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the comparators and clocks within a value, such as the lambda in a {@code TreeMap}, so that {@link
+ * ConstructorValues} can name them. It traverses the value by encoding it, and discards the bytes.
+ */
+public final class ComparatorSearch {
+    private ComparatorSearch() {}
+
+    /** Returns the comparators and clocks {@linkplain #within within} a value. */
+    public static List<Object> all(@Nullable Object value) {
+        return within(value, each -> false);
+    }
+
+    /**
+     * Finds the comparators and clocks in a value, except the saveable ones of the JDK and the supported libraries.
+     * Searches fields and wrappers, but not the elements of the JDK's collections.
+     *
+     * @param isOpaque tests whether to skip the contents of a comparator or clock
+     */
+    static List<Object> within(@Nullable Object value, Predicate<Object> isOpaque) {
+        List<Object> found = new ArrayList<>(1);
+        search(value, new StateWriter(new ClassTable(), new CallNumbers()), each -> {
+            boolean counts = isUnsaveable(each) ? isNameable(each) : !LibraryTypes.isKnown(each.getClass());
+            if (counts && found.stream().noneMatch(known -> known == each)) {
+                found.add(each);
+            }
+            return counts && isOpaque.test(each);
+        });
+        return found;
+    }
+
+    /** Passes a value and the objects in it to a writer, with a {@linkplain StateWriter#unsaveable visitor}. */
+    public static void search(@Nullable Object value, StateWriter to, Predicate<Object> visitor) {
+        to.unsaveable(visitor);
+        UndoLog paused = UndoLog.pause();
+        try {
+            to.putReference(value);
+            while (!to.queue().isEmpty()) {
+                Object next = to.queue().take();
+                Serializer serializer = Serializers.of(next);
+                if (serializer instanceof ElementsSerializer || serializer instanceof EntriesSerializer) {
+                    serializer.writeFields(next, 0, to);
+                } else if (!next.getClass().isArray() && !isDurable(serializer)) {
+                    serializer.write(next, to);
+                }
+            }
+        } catch (RuntimeException unsaveable) {
+            // The first save reports the failure, with the path to the value.
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    /** Returns whether a value is a clock, or leads to no mutable object that a name would fail to save. */
+    public static boolean hasNothingToSave(Object value) {
+        if (value instanceof InstantSource) {
+            return true;
+        }
+        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
+        to.unsaveable(each -> false);
+        UndoLog paused = UndoLog.pause();
+        try {
+            to.putObject(value);
+            while (!to.queue().isEmpty()) {
+                Object next = to.queue().take();
+                Serializer serializer = Serializers.of(next);
+                if (!isDurable(serializer)) {
+                    if (!serializer.descriptor().isFixed()) {
+                        return false;
+                    }
+                    serializer.write(next, to);
+                }
+            }
+            return true;
+        } catch (RuntimeException unsaveable) {
+            return false;
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    private static boolean isDurable(Serializer serializer) {
+        return serializer instanceof SaveableSerializer woven && woven.owns();
+    }
+
+    public static boolean isUnwoven(Object value) {
+        return LibraryTypes.isUnwoven(Serializers.of(value.getClass()));
+    }
+
+    /** Returns whether a value that {@link StateWriter#unsaveable} reports has no serializer. */
+    public static boolean isUnsaveable(Object value) {
+        Serializer serializer = Serializers.of(value.getClass());
+        return serializer instanceof RefusedSerializer || !serializer.isComparatorOrClock;
+    }
+
+    private static boolean isNameable(Object value) {
+        return value instanceof InstantSource
+                || (value instanceof Comparator
+                        && Stream.of(value.getClass().getDeclaredFields())
+                                .allMatch(each -> (each.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) != 0
+                                        || each.isSynthetic()));
+    }
+}

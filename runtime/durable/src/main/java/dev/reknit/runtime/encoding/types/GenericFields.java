@@ -1,0 +1,72 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.Settling;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the recovered values of one class's generic fields against their declared type arguments, which may have
+ * changed since the values were saved. For example, it converts the elements of a {@code List<Integer>} that has become
+ * a {@code List<Long>}. Thread-safe.
+ */
+public final class GenericFields {
+    private record Declared(Field field, Variable variable, ResolvedType type) {
+        Declared(Field field, ResolvedType type) {
+            this(field, Variable.of(field), type);
+        }
+    }
+
+    private final List<Declared> collections = new ArrayList<>();
+    private final List<Declared> generic = new ArrayList<>();
+
+    public GenericFields(Class<?> type) {
+        TypeArguments.of(type).forEach((field, resolved) -> generic.add(new Declared(field, resolved)));
+        for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
+            OpenPackages.share(each);
+            for (Field field : each.getDeclaredFields()) {
+                if (Settling.isSaved(field)
+                        && field.getGenericType() instanceof ParameterizedType
+                        && ElementTypes.hasElements(field.getType())) {
+                    field.setAccessible(true);
+                    collections.add(new Declared(field, ResolvedType.of(field.getGenericType(), Map.of())));
+                }
+            }
+        }
+    }
+
+    /** See {@link Settling#convert}. */
+    public boolean convert(Object object, boolean constructed) {
+        boolean converted = false;
+        try {
+            for (Declared each : collections) {
+                ElementTypes types = new ElementTypes(each.variable());
+                Object before = each.field().get(object);
+                Object now = types.convert(each.type(), before);
+                if (now != before) {
+                    replace(each.field(), object, now, constructed);
+                }
+                converted |= types.hasConverted();
+            }
+            for (Declared each : generic) {
+                TypeArguments.check(each.variable(), each.type(), each.field().get(object));
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+        return converted;
+    }
+
+    private static void replace(Field field, Object holder, @Nullable Object value, boolean constructed)
+            throws IllegalAccessException {
+        if (holder instanceof Record || (constructed && Modifier.isFinal(field.getModifiers()))) {
+            throw ElementTypes.unchangeable(Variable.of(field));
+        }
+        field.set(holder, value);
+    }
+}

@@ -1,0 +1,112 @@
+package dev.reknit.runtime.encoding.types;
+
+import dev.reknit.runtime.encoding.ConstructorValues.Name;
+import dev.reknit.runtime.encoding.StateTypes;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the comparator or clock that a stored {@link Name} stands for: in a constant, in the constructed durable
+ * object, or by running the initializer of the named field. Follows fields that were renamed or moved.
+ */
+public final class NamedValueLookup {
+    /**
+     * The first index in a field that holds a comparator or clock of an unwoven class. Such indexes count all comparators
+     * and clocks, so they do not depend on which of them are woven or allowed. Lower ones count the unsaveable ones.
+     */
+    public static final int AMONG_ALL = 1 << 16;
+
+    private NamedValueLookup() {}
+
+    /** Returns the value with a name; null if no constructor sets it any more. */
+    public static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> ofRoot) {
+        if (ComparatorConstants.isConstant(name)) {
+            return ComparatorConstants.resolve(name, types);
+        }
+        Class<?> owner = types.named(name.owner());
+        Object constructed = ofRoot.get(owner == null ? name : new Name(owner.getName(), name.field(), name.index()));
+        if (constructed != null) {
+            return constructed;
+        }
+        for (Field each : successors(name, owner, types)) {
+            Class<?> level = each.getDeclaringClass();
+            constructed = ofRoot.get(new Name(level.getName(), each.getName(), name.index()));
+            if (constructed != null) {
+                return constructed;
+            }
+            if (FieldInitializers.hasFinal(level, each.getName())) {
+                constructed = indexed(FieldInitializers.evaluateFinal(level, each.getName()), types)
+                        .get(name.index());
+                if (constructed != null) {
+                    return constructed;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the fields that have a stored name: in its class, or else the only one that has moved from there. */
+    private static List<Field> successors(Name name, @Nullable Class<?> owner, StateTypes types) {
+        Predicate<Field> isNamed = each -> each.getName().equals(name.field())
+                || EnumSerializer.formerNames(each).contains(name.field());
+        List<Field> own = owner == null
+                ? List.of()
+                : Instances.fieldsOf(owner).stream().filter(isNamed).toList();
+        if (!own.isEmpty()) {
+            return own;
+        }
+        List<Field> all = types.wovenClasses().stream()
+                .flatMap(each -> Instances.fieldsOf(each).stream())
+                .toList();
+        List<Field> qualified = all.stream()
+                .filter(each -> EnumSerializer.formerNames(each).contains(name.owner() + '.' + name.field()))
+                .toList();
+        List<Field> moved = all.stream()
+                .filter(each -> owner != null && isRelated(owner, each.getDeclaringClass()))
+                .filter(isNamed)
+                .toList();
+        return qualified.isEmpty() && moved.size() == 1 ? moved : qualified;
+    }
+
+    private static boolean isRelated(Class<?> one, Class<?> other) {
+        return one.isAssignableFrom(other) || other.isAssignableFrom(one);
+    }
+
+    /** Returns the comparators and clocks in a value by their indexes, with any index that a store may have. */
+    public static Map<Integer, Object> indexed(@Nullable Object value, StateTypes types) {
+        Map<Integer, Object> indexed = WholeComparators.indexed(value);
+        List<Object> all = ComparatorSearch.all(value);
+        Predicate<Object> isExcluded = each ->
+                ComparatorSearch.isUnwoven(each) && types.named(each.getClass().getName()) == null;
+        List<Object> unsaveable = ComparatorSearch.within(value, isExcluded).stream()
+                .filter(each -> ComparatorSearch.isUnsaveable(each) || isExcluded.test(each))
+                .toList();
+        // A class may have been unsaveable when the name was written. Only the last index then has a certain meaning,
+        // since it has counted all the others.
+        boolean isUnshifted = IntStream.range(0, unsaveable.size()).allMatch(i -> unsaveable.get(i) == all.get(i));
+        for (int i = 0; i < all.size(); i++) {
+            indexed.put(AMONG_ALL + i, all.get(i));
+            if (i < unsaveable.size()) {
+                indexed.put(i, unsaveable.get(i));
+            } else if (i == all.size() - 1 && isUnshifted && !wrapsAnother(all.get(i))) {
+                indexed.put(i, all.get(i));
+            }
+        }
+        return indexed;
+    }
+
+    /** Returns whether a comparator has a field for another one, which a stored name may stand for instead. */
+    private static boolean wrapsAnother(Object value) {
+        return FieldsSerializer.levels(value.getClass()).stream()
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .anyMatch(each ->
+                        !Modifier.isStatic(each.getModifiers()) && Comparator.class.isAssignableFrom(each.getType()));
+    }
+}

@@ -1,0 +1,119 @@
+package dev.reknit.runtime.encoding.write;
+
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.state.TrackedCollection;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Detects changes of the objects in an {@link ObjectTable} that cannot report their writes, such as arrays and dates.
+ * It encodes each object again, compares the hash of the bytes with the object's last fingerprint, and stores that hash
+ * as the new fingerprint. Guarded by the graph's lock.
+ *
+ * <p>Every durable object has an instance. To save memory, this class extends its table, and borrows the encoder.
+ */
+public final class ComparedObjects extends IdentityTable {
+    private static final int MAX_SMALL_OBJECTS = 64;
+    private static final int MAX_SMALL_BYTES = 1 << 13;
+
+    /** Replaces the fingerprint of an array whose elements were written individually since the last comparison. */
+    private static final long OUTDATED = -1;
+
+    /** The encoded size of the objects compared since the start of the last full comparison, in bytes. */
+    private long comparedBytes;
+
+    /**
+     * Returns whether an object must be compared to detect its changes. Tracked collections are never compared, not
+     * even those without a mark, which come from an earlier runtime.
+     */
+    public static boolean isCompared(Object object) {
+        return !(object instanceof TrackedCollection) && Serializers.of(object).changes();
+    }
+
+    /** Reports the objects that have changed or cannot be saved, except those that are known to have changed. */
+    public void compare(TrialEncoding trial, Predicate<Object> known, Consumer<Object> changed) {
+        comparedBytes = 0;
+        for (int i = 0; i < places(); i++) {
+            Object object = at(i);
+            if (object != null && !known.test(object) && isCompared(object) && !isAsBefore(trial, i, object)) {
+                changed.accept(object);
+            }
+        }
+    }
+
+    /** Reports the objects that have changed. One that cannot be saved counts as unchanged. */
+    public void compareBeforeCall(TrialEncoding trial, Consumer<Object> changed) {
+        comparedBytes = 0;
+        compareRange(trial, 0, places(), any -> false, changed);
+    }
+
+    /** See {@link ObjectTable#compareRange}. */
+    public int compareRange(
+            TrialEncoding trial, int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
+        for (int i = from; i < Math.min(to, places()); i++) {
+            Object object = at(i);
+            if (object != null
+                    && !skipped.test(object)
+                    && isCompared(object)
+                    && !isAsBefore(trial, i, object)
+                    && fingerprint(i) != 0) {
+                changed.accept(object);
+            }
+        }
+        return Math.min(from, places());
+    }
+
+    /** Invalidates the fingerprint of an array. Returns false if the array is unknown. */
+    public boolean outdate(Object array) {
+        int place = places() == 0 ? -1 : place(array);
+        if (place >= 0) {
+            fingerprint(place, OUTDATED);
+        }
+        return place >= 0;
+    }
+
+    /** Reports the {@linkplain #outdate outdated} arrays, and renews their fingerprints. */
+    public void takeOutdated(TrialEncoding trial, Consumer<Object> to) {
+        for (int i = 0; i < places(); i++) {
+            Object array = fingerprint(i) == OUTDATED ? at(i) : null;
+            if (array != null && !isAsBefore(trial, i, array)) {
+                to.accept(array);
+            }
+        }
+    }
+
+    /** Takes the first fingerprint of the objects that have none yet. */
+    public void fingerprintNew(TrialEncoding trial) {
+        for (int i = 0; i < places(); i++) {
+            Object object = fingerprint(i) == 0 ? at(i) : null;
+            if (object != null && isCompared(object)) {
+                boolean unused = isAsBefore(trial, i, object);
+            }
+        }
+    }
+
+    /** See {@link ObjectTable#isChanged}. */
+    public boolean isChanged(TrialEncoding trial, Object object, boolean otherwise) {
+        int place = places() == 0 ? -1 : place(object);
+        if (place < 0) {
+            return false;
+        }
+        boolean same = isAsBefore(trial, place, object);
+        return fingerprint(place) == 0 ? otherwise : !same;
+    }
+
+    /** Returns whether the objects are few and small enough to compare them on every call. */
+    public boolean isSmall() {
+        return places() <= MAX_SMALL_OBJECTS && comparedBytes <= MAX_SMALL_BYTES;
+    }
+
+    private boolean isAsBefore(TrialEncoding trial, int place, Object object) {
+        // An object that cannot be saved gets the fingerprint 0; the next encoding reports the failure.
+        long fingerprint = trial.write(object) ? trial.print() : 0;
+        comparedBytes += trial.length();
+        boolean same = fingerprint != 0 && fingerprint == fingerprint(place);
+        fingerprint(place, fingerprint);
+        return same;
+    }
+}

@@ -1,0 +1,103 @@
+package dev.reknit.runtime.encoding.write;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.reknit.runtime.encoding.Keys;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.collections.KeyCount;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The change tracker of an {@link ObjectTable}. Write barriers notify it of the writes that no undo log records, and it
+ * forwards them to the table's listener. Called by any thread.
+ */
+public final class TableKeeper extends Keeper {
+    public final ObjectTable.Listener listener;
+
+    /**
+     * The maps that have a {@link KeyCount}, held weakly and compared by identity; null until the first such map is
+     * added.
+     */
+    private volatile @Nullable Map<Object, Boolean> counted;
+
+    public TableKeeper(ObjectTable.Listener listener) {
+        this.listener = listener;
+    }
+
+    @Override
+    protected void told(Marked object) {
+        listener.written(object);
+    }
+
+    @Override
+    protected boolean told(Marked collection, @Nullable Object key) {
+        // Report an individual key only if it can be matched by its bytes. For any other key, the stored key object
+        // is needed, and after a removal only an undo log still has that object.
+        return Keys.isFoundByBytes(collection, key) && listener.written(collection, key);
+    }
+
+    @Override
+    protected boolean handedOut(Marked holder, @Nullable Object part) {
+        if (part == null && KeyCount.isKept(holder)) {
+            addCounted(holder);
+        }
+        listener.handedOut(part == null ? holder : part);
+        return true;
+    }
+
+    private synchronized void addCounted(Object map) {
+        if (counted == null) {
+            counted = Caffeine.newBuilder()
+                    .weakKeys()
+                    .executor(Runnable::run)
+                    .<Object, Boolean>build()
+                    .asMap();
+        }
+        counted.put(map, true);
+    }
+
+    public boolean hasCounted() {
+        return counted != null;
+    }
+
+    /** Passes the maps whose {@link KeyCount} shows a change to a consumer. */
+    public void compareCounted(Consumer<Object> changed) {
+        Map<Object, Boolean> maps = counted;
+        if (maps != null) {
+            maps.keySet().stream().filter(KeyCount::takeChanged).forEach(changed);
+        }
+    }
+
+    @Override
+    protected void sharedWritten(Object part) {
+        listener.sharedWritten(part);
+    }
+
+    @Override
+    public boolean allowsTakeover() {
+        return listener.allowsTakeover();
+    }
+
+    @Override
+    protected boolean isClosed() {
+        return listener.isClosed();
+    }
+
+    @Override
+    protected void toldOfOrder(Marked table) {
+        listener.reordered(table);
+    }
+
+    @Override
+    protected void takenBack() {
+        listener.takenBackByAnother();
+    }
+
+    @Override
+    public String toString() {
+        return listener.toString();
+    }
+}
