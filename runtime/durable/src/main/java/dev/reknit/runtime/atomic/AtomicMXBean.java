@@ -2,7 +2,7 @@ package dev.reknit.runtime.atomic;
 
 import dev.reknit.runtime.Description;
 
-/** An atomic method. Calls that are part of another one are not counted. */
+/** The JMX view of an atomic method. A call that is nested in another atomic call is not counted. */
 @Description("An atomic method")
 public interface AtomicMXBean {
     @Description("Calls that committed")

@@ -5,7 +5,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A resource whose transactions decide atomic units, such as a database. Thread-safe.
+ * A resource, such as a database, whose own commit decides whether an {@link AtomicUnit} has committed. After a crash,
+ * a store asks it for the outcome of each transaction that the store has only prepared. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

@@ -8,7 +8,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The databases that decide atomic units in an environment. Thread-safe.
+ * The registry of an environment's {@link Decider}s: the databases whose transactions commit together with durable
+ * objects. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

@@ -4,8 +4,8 @@ import dev.reknit.runtime.store.Store;
 import java.util.List;
 
 /**
- * A participant that prepares by appending to the log of a store. The {@link OuterTransaction} triggers the writing of
- * the records.
+ * A store in a two-phase commit. It prepares by appending the transaction's changes to its journal. The
+ * {@link OuterTransaction} triggers the writing of the records.
  *
  * @hidden Internal; not part of the API.
  */

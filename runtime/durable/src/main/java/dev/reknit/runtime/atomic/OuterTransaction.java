@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An external transaction, such as that of a database, whose commit decides a unit. If the transaction began before the
- * first atomic call, it ends the unit. Otherwise it belongs to that call, and ends with the call. Not thread-safe.
+ * An external transaction, such as that of a database, whose commit decides whether an {@link AtomicUnit} commits. If
+ * the transaction began before the first atomic call, it ends the unit. Otherwise it belongs to that call, and ends
+ * with the call. Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.atomic;
 
 /**
- * An atomic unit that ends with the {@link OuterTransaction} around it. Only its own thread may end it.
+ * An {@link AtomicUnit} that stays open after its calls have returned, until the enclosing {@link OuterTransaction}
+ * commits or rolls back. Only its own thread may end it.
  *
  * @hidden Internal; not part of the API.
  */

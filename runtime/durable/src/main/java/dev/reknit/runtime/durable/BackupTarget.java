@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a backup repository: a folder, or the URL of a site.
+ * The location of a backup repository: a folder, or the URL of remote storage.
  *
  * @hidden Internal; not part of the API.
  */

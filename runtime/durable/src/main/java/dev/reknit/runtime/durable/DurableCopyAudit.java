@@ -24,7 +24,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Audits copies of stores of durable objects, and their backups. Also prunes a closed store that passes the audit.
+ * Checks that a copy of a store lacks no file that its durable objects need, which checksums cannot show. Backups and
+ * log shipping call it through service interfaces, since they do not depend on this module. It also reports broken
+ * backups, and prunes the journal of a closed store that passes the check.
  *
  * @hidden Internal; not part of the API.
  */

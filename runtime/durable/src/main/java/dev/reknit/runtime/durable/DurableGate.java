@@ -42,8 +42,8 @@ public final class DurableGate {
 
     private final ClassValue<SubclassKind> subclasses = new ClassValue<>() {
         @Override
-        protected SubclassKind computeValue(Class<?> heir) {
-            return SubclassKind.of(heir, lookup.lookupClass());
+        protected SubclassKind computeValue(Class<?> subclass) {
+            return SubclassKind.of(subclass, lookup.lookupClass());
         }
     };
 

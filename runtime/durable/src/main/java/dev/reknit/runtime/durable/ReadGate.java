@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for the read-only methods of a durable class, such as getters. They have no scope and take no lock,
- * unless the configuration replicates the object. They then first synchronize with the other members, as all methods of
- * a {@link dev.reknit.Replicated} class do. The woven code corresponds to:
+ * The entry point for the read-only methods of a durable class, such as getters. They prepare no rollback and take no
+ * lock, unless the configuration replicates the object. They then first synchronize with the other members, as all
+ * methods of a {@link dev.reknit.Replicated} class do. The woven code corresponds to:
  *
  * <pre>{@code
  * long balance() {

@@ -7,9 +7,10 @@ import dev.reknit.runtime.state.TrackedCollection;
 import java.util.function.Consumer;
 
 /**
- * Finds the woven objects of a graph that differ from the checkpoint although no write was reported, since reflection
- * bypasses every barrier. The caller holds the graph's lock, and has finished each {@link SecondLook}. The audit may
- * run in increments; it then misses objects that move in between.
+ * Detects writes by reflection, which bypass all write barriers: finds the woven objects of a
+ * {@linkplain dev.reknit.runtime.encoding graph} that differ from their saved contents although no write was reported.
+ * The caller holds the graph's lock, and has finished each {@link SecondLook}. The audit may run in increments; it then
+ * misses objects that move in between.
  *
  * @hidden Internal; not part of the API.
  */

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the class number of a serializer in an encoding, and knows which classes may be written. Thread-safe.
+ * Assigns the numbers by which encoded objects refer to their classes. Also checks that recovery would be allowed to
+ * instantiate a class before it is written. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

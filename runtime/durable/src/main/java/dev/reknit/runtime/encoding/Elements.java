@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Estimates the cost of reading an object, without reading it.
+ * Counts the elements of an array or collection, as a cheap estimate of the cost of encoding or comparing it.
  *
  * @hidden Internal; not part of the API.
  */

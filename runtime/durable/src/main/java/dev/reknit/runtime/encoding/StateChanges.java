@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines how records change the existing objects of a {@link StateTree}, in time proportional to the records. New
- * objects appear as references in these changes.
+ * Describes, for tools, how further records change the existing objects of a {@link StateTree}. Takes time proportional
+ * to those records. New objects appear as references in these changes.
  *
  * @hidden Internal; not part of the API.
  */

@@ -24,6 +24,18 @@
  * <p>Values contain other values, so {@code serializer} and {@code jdk} call back into {@code StateWriter},
  * {@code StateReader} and {@code ConstructorValues}. The subpackage {@code bytebuddy} has only an interface for woven
  * classes.
+ *
+ * <h2>Terms</h2>
+ *
+ * <p>These add to the {@linkplain dev.reknit.runtime.durable terms of durable objects}.
+ *
+ * <ul>
+ *   <li>A <i>graph</i> is a root, usually a durable object, with the objects that it leads to. Each has an id, its
+ *       <i>number</i>. While a graph is read, each also has a <i>slot</i>, its index in the reader's arrays.
+ *   <li>An <i>entry</i> holds the stored bytes of one object, or of its changes.
+ *   <li>An <i>edit</i> is a stored change of a collection or array. It consists of <i>splices</i>, each of which
+ *       removes and inserts elements at one index.
+ * </ul>
  */
 @NullMarked
 package dev.reknit.runtime.encoding;

@@ -5,7 +5,7 @@ import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
 
 /**
- * Logs the journaled calls of one object as redo records.
+ * Logs the journaled calls of one object as redo records, which hold the values that a call has changed.
  *
  * @hidden Internal; not part of the API.
  */

@@ -14,8 +14,10 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects reachable from a call's arguments that are parts of the state. A journal entry stores the number of each
- * such part instead of a copy, so a replay passes the same parts. Guarded by the lock of the durable object.
+ * Preserves the identity of arguments that already belong to the durable object, such as the order in
+ * {@code book.cancel(order)}. A replay must pass the book's own order, and not a copy. So for each
+ * {@linkplain dev.reknit.runtime.durable part} that the arguments lead to, the call's journal entry stores the part's
+ * id (its <i>number</i>) instead of its contents. Guarded by the lock of the durable object.
  *
  * @hidden Internal; not part of the API.
  */

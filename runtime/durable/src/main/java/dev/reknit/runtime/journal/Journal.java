@@ -26,8 +26,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Command logging for one durable object, on top of its {@link ObjectLog}. Guarded by the object's lock, so calls are
- * written in the order in which they run.
+ * Logs the calls on one durable object as {@linkplain dev.reknit.runtime.durable commands}, which recovery runs again,
+ * to its {@link ObjectLog}. Guarded by the object's lock, so calls are written in the order in which they run.
  *
  * <p>The <i>hash</i> summarizes the effects of all calls so far: for each, the old values in the undo log, the values
  * that it wrote, and its result. Each entry has the hash of the calls before it, so a replay detects when it diverges.

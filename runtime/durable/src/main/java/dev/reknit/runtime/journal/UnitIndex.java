@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes the atomic units of a journal that have other participants. These are the units decided in this store, whose
- * outcome other stores may ask for, and the units prepared in this store and decided elsewhere. Thread-safe.
+ * Indexes the two-phase commits ({@linkplain dev.reknit.runtime.durable units}) in a store's journal. These are the
+ * units decided in this store, whose outcome other stores may ask for, and the units prepared in this store and decided
+ * elsewhere. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A record of {@link RecordType#UNIT}: the outcome of an atomic unit. The checkpoints of the unit's objects precede
- * this record, and take effect only if such a record commits them.
+ * A record of {@link RecordType#UNIT}: the outcome of a transaction (a {@linkplain dev.reknit.runtime.durable unit}).
+ * The checkpoints of the unit's objects precede this record, and take effect only if such a record commits them.
  *
  * @param id identifies the unit; 0 if it has only one store
  * @param millis the time, in ms since 1970-01-01T00:00Z

@@ -10,7 +10,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Marks a thread while it executes the body of a workflow between two steps.
+ * Tracks whether a thread is running the body of a workflow, outside of its steps. A body is replayed, so it gets
+ * recorded time and randomness, and must not make durable calls.
  *
  * @hidden Internal; not part of the API.
  */

@@ -10,7 +10,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that the weaver inserts into the classes around a workflow.
+ * The methods that woven code calls on behalf of workflows. They intercept steps that are called on mocks, and keep the
+ * iteration order of the sets and maps that a record copies while it is decoded.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -13,7 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the repository that a store's backups go to, so that its absence is noticed after a restart too. */
+/**
+ * Records the id of a store's backup repository in a file. A repository that has disappeared is therefore not mistaken
+ * for one that was never created, even after a restart.
+ */
 public final class KnownRepository {
     private final Folder store;
     private final String prefix;

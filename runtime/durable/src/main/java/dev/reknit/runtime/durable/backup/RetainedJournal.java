@@ -17,8 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up the segments that a closed store has retained, and deletes them. Its site needs none of them, since that
- * receives the packs that replace them.
+ * Frees disk space in a closed store: backs up the old journal segments that it has retained for the next backup, and
+ * deletes them if the store is intact without them. Log shipping needs none of them, since it sends the
+ * {@linkplain dev.reknit.runtime.durable packs} that replace them.
  */
 public final class RetainedJournal {
     private RetainedJournal() {}

@@ -1,7 +1,8 @@
 package dev.reknit.runtime.durable.changes;
 
 /**
- * The saved state that the next record of an object builds on. Guarded by the object's lock, unless stated otherwise.
+ * The last saved state of a durable object. The object's next journal record holds only the changes since that state.
+ * Guarded by the object's lock, unless stated otherwise.
  *
  * <p>While a checkpoint file is being written, records still build on the previous saved state, since the write may
  * fail.

@@ -12,7 +12,10 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from the undo log which parts of one state a call has changed. Guarded by the object's lock. */
+/**
+ * Reads from the undo log which {@linkplain dev.reknit.runtime.durable parts} of one durable object a call has changed.
+ * Guarded by the object's lock.
+ */
 public final class CallChanges implements ChangedObjects {
     private final ObjectTable table;
     private final PendingChanges pending;

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.durable.changes;
 
-/** Is notified of the changes that no call reports, and ensures that they are saved. Called by any thread. */
+/**
+ * Receives the changes of a durable object that none of its calls will commit, such as a write to a list that a getter
+ * has returned, and arranges for them to be saved. Called by any thread.
+ */
 public interface ChangeListener {
     /** Called when the state was changed outside of calls. Must not block. */
     void changedOutside();

@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of changed parts, with the changed keys of maps and sets and the changed indexes of arrays. It can also stand
- * for all parts. Guarded by the object's lock.
+ * The set of a durable object's {@linkplain dev.reknit.runtime.durable parts} that have changed, with the changed keys
+ * of maps and sets and the changed indexes of arrays. If the changes are unknown, the set stands for all parts. Guarded
+ * by the object's lock.
  */
 public final class ChangedParts implements ChangedObjects {
     /** The maximum size of the set. A larger set would take too much memory, so all parts count as changed instead. */

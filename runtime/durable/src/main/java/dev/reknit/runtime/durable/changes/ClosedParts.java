@@ -8,8 +8,10 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 
 /**
- * The tracked parts of a closed object. A part keeps its mark when it leaves the state, so only a search shows whether a
- * later write changes the closed object. Immutable.
+ * The {@linkplain dev.reknit.runtime.durable parts} that a durable object still contained when it was closed. A later
+ * write to one of them cannot be saved, and is reported as lost. An object that was removed from the state earlier
+ * still notifies the same change tracker, although writing it is harmless. This class searches the state once to
+ * distinguish the two. Immutable.
  */
 public final class ClosedParts {
     private final Keeper keeper;

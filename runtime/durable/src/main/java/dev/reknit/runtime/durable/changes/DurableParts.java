@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the undo log which objects are parts of a state, so that the log copies these parts before they are passed to
- * unwoven code.
+ * Answers the undo log's question whether an object is a {@linkplain dev.reknit.runtime.durable part} of one durable
+ * object. Unwoven code has no write barriers, so the undo log copies a part before it is passed to such code.
  */
 final class DurableParts extends StateParts {
     private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {

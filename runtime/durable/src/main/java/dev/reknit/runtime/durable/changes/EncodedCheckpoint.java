@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.encoding.GraphEncoding;
 
-/** A checkpoint, or the changes of a commit, in memory. */
+/** The encoded bytes of a checkpoint file or of a commit, held in memory until they are written to the store. */
 public final class EncodedCheckpoint {
     private final EncodedRecords records;
     private final GraphEncoding encoding;

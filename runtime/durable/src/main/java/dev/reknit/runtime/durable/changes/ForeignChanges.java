@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the redo records that other processes have committed for a shared object. These changes are saved already, so
- * they are not tracked; they only move the {@link Baseline}. Guarded by the object's lock, unless stated otherwise.
+ * Applies the redo records that other processes have committed for an object of a
+ * {@linkplain dev.reknit.runtime.durable shared store}. These changes are saved already, so they are not tracked; they
+ * only move the {@link Baseline}. Guarded by the object's lock, unless stated otherwise.
  */
 public final class ForeignChanges {
     private final UnsavedState state;

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.durable.changes;
 
-/** The properties of an object's journaling mode on which change detection depends. */
+/**
+ * What change detection needs to know about an object's journal: above all, whether it holds changed values (redo
+ * records), or calls that recovery runs again (commands).
+ */
 public interface JournalMode {
     /**
      * Returns whether recovery may run calls again. Their results can then depend on more than the values in the state,

@@ -1,8 +1,9 @@
 package dev.reknit.runtime.durable.changes;
 
 /**
- * Compares the changes that one object has logged since its last checkpoint file with the size of its state. Both the
- * running program and recovery hold these changes in memory, including objects that have left the state since.
+ * Decides when an object has journaled so many changes, relative to the size of its state, that it needs a checkpoint.
+ * This bounds memory: both the running application and recovery hold the changes since the last checkpoint file,
+ * including objects that have left the state since.
  */
 public final class LogVolume {
     private static final long LIMIT = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);

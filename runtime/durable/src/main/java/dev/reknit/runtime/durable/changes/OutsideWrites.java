@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the writes that threads report without the object's lock, until a holder of the lock takes them. Thread-safe.
+ * Queues the {@linkplain dev.reknit.runtime.durable parts} that were written outside of the durable object's calls. The
+ * writing thread need not hold the object's lock; the next commit or checkpoint takes the queue under that lock.
+ * Thread-safe.
  */
 final class OutsideWrites {
     /** Beyond this number of keys, a collection is reported as a whole. */

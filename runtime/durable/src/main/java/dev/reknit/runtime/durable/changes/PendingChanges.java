@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known changes of one state, by how far they have been saved. All detection mechanisms report here. A changed part
- * moves through these sets:
+ * The {@linkplain dev.reknit.runtime.durable parts} of one durable object that are known to have changed, grouped by
+ * how far they have been saved. All detection mechanisms report here. A changed part moves through these sets:
  *
  * <pre>
  *            committed                takeForFile

@@ -9,9 +9,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encodings that are still to be {@linkplain SecondLook compared} with the parts. Tracking of a part starts when it
- * is encoded, so both the barrier and the encoding can miss a write that another thread makes at that moment. Guarded
- * by the object's lock, unless stated otherwise.
+ * Holds the last journal record and checkpoint file of an object until their bytes have been
+ * {@linkplain SecondLook compared} with the live {@linkplain dev.reknit.runtime.durable parts}. Tracking of a part
+ * starts when it is encoded, so both the barrier and the encoding can miss a write that another thread makes at that
+ * moment. Guarded by the object's lock, unless stated otherwise.
  */
 final class PendingVerifications {
     private final PendingChanges pending;

@@ -3,8 +3,9 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.runtime.durable.context.ObjectContext;
 
 /**
- * Ties a state to the durable object that it belongs to. The binding can change, because a replica takes its state
- * along when it is promoted. Read by any thread.
+ * The reference from an {@link UnsavedState} and its helpers to their durable object, its journal mode and its
+ * listener. They share this holder so that all can be redirected at once, when a standby replica becomes the primary.
+ * Read by any thread.
  */
 final class StateBinding {
     private volatile ObjectContext object;

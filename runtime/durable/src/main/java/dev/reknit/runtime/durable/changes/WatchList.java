@@ -30,8 +30,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The untracked parts of one state that callers hold: arrays, dates, library collections and the like. They cannot report
- * a write, so they are compared. Parts are held weakly, and the oldest are dropped at these limits:
+ * The {@linkplain dev.reknit.runtime.durable untracked parts} of one durable object to which callers hold references:
+ * arrays, dates, library collections and the like. They cannot report a write, so they are compared. Parts are held
+ * weakly, and the oldest are dropped at these limits:
  *
  * <table class="striped">
  *   <caption>Limits</caption>

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the objects that an undo log has entries for, except copied ones that are unchanged. */
+/**
+ * Lists the objects that a call has written, according to the undo log. An object that the log has copied as a
+ * precaution is listed only if it differs from its copy.
+ */
 public final class WrittenObjects implements ChangedObjects {
     private final List<Object> written = new ArrayList<>();
 

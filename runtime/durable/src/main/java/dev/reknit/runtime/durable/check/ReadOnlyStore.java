@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of an intact store, through the index that recovery uses. Its memory grows with the journal, and not with
- * the packs. Not thread-safe.
+ * Reads the objects of an intact store for a {@link RecoveryCheck}, through the index that recovery uses. The memory
+ * that it needs grows with the journal, but not with the compacted data in
+ * {@linkplain dev.reknit.runtime.durable packs}. Not thread-safe.
  */
 final class ReadOnlyStore implements AutoCloseable {
     private static final int PAGE = 10_000;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a store with the durable classes of a build. It reads one object at a time with the code of recovery, into
- * an instance whose constructor has not run. Of the application's code, only that runs which decoding needs: static
+ * an instance whose constructor has not run. It runs only the application code that decoding needs: static
  * initializers, codecs, constructors of records, {@code hashCode} and comparators. Not thread-safe.
  */
 public final class RecoveryCheck {

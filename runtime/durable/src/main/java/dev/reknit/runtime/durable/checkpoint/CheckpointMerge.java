@@ -11,9 +11,9 @@ import dev.reknit.runtime.store.SnapshotOutput;
 import java.util.List;
 
 /**
- * Merges an increment and the checkpoints below it into one full checkpoint. It reads only their files, so calls do not
- * wait, however large the object is. The checkpoint writer does this once the increments are so many or so large that
- * they would slow down recovery.
+ * Merges an incremental checkpoint and the checkpoints that it builds on into one full checkpoint. It reads only their
+ * files, so calls do not wait, however large the object is. The checkpoint writer does this once the increments are so
+ * many or so large that they would slow down recovery.
  */
 final class CheckpointMerge {
     private static final int MAX_INCREMENTS = 32;

@@ -6,8 +6,8 @@ import dev.reknit.runtime.durable.context.Measures;
 import dev.reknit.runtime.durable.context.ObjectContext;
 
 /**
- * The checkpoint of a small keyed object, which writes no file: it appends the changes that the journal lacks, and
- * leaves the rest to compaction.
+ * Checkpoints a small keyed object without giving it a file of its own. It appends the changes that the journal lacks,
+ * and compaction later merges the object's records into a {@linkplain dev.reknit.runtime.durable pack}.
  */
 final class LogCheckpoint {
     private LogCheckpoint() {}

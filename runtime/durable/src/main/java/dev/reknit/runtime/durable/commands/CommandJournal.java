@@ -16,9 +16,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the journal of an object replayable: during recovery, a command must run on the same state as it did
- * originally. All other changes are therefore logged as a checkpoint before the command, and the changes of a call that
- * may not be deterministic are logged after it. Guarded by the object's lock.
+ * The journal mode that logs calls ({@linkplain dev.reknit.runtime.durable commands}) instead of changed values. During
+ * recovery, a command must run on the same state as it did originally. All other changes are therefore logged as a
+ * checkpoint before the command, and the changes of a call that may not be deterministic are logged after it. Guarded
+ * by the object's lock.
  */
 public final class CommandJournal extends CallJournal {
     /** After this many calls on a constructed object, most of its state is new, and tracking the parts does not pay. */

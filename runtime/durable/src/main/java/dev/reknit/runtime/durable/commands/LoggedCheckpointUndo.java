@@ -9,7 +9,11 @@ import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.util.Objects;
 
-/** Voids a checkpoint that was logged within running calls, if one of them is rolled back. */
+/**
+ * The undo log's entry for a checkpoint that was appended to the journal during a nested call. That checkpoint may
+ * contain changes of the enclosing calls. If one of them is rolled back, this entry appends an abort record, so that
+ * recovery skips the checkpoint.
+ */
 final class LoggedCheckpointUndo extends Undo {
     private static final Undo INSTANCE = new LoggedCheckpointUndo();
 

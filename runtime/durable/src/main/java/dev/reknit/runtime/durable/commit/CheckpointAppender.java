@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Appends checkpoints to the journal, in as many parts as their size requires. */
+/** Appends a checkpoint to the journal instead of a file, split into as many records as its size requires. */
 public final class CheckpointAppender {
     private CheckpointAppender() {}
 

@@ -9,9 +9,9 @@ import java.lang.ref.Reference;
 import java.util.function.Consumer;
 
 /**
- * Commits the parts that a rollback has restored, if journaled calls in the rolled-back scope had already committed
- * changes to them. The records of those calls stay valid, since later records may build on them. Used by the thread of
- * the scope.
+ * Makes a rollback durable when an outer call fails after a journaled call within it has committed. The inner call's
+ * record must stay valid, since later records may build on it. So this class appends another record, with the
+ * {@linkplain dev.reknit.runtime.durable parts} that the rollback has restored. Used by the thread of the outer call.
  */
 final class Compensation implements Runnable {
     private final ObjectContext object;

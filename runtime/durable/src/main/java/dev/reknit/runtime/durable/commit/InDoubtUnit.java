@@ -21,12 +21,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a prepared unit whose decider did not answer, once the decider is available again. The unit's objects reject
- * changes until then.
+ * Finishes a two-phase commit whose outcome is unknown because the deciding store or database did not answer, once that
+ * is available again. Until then, the objects of the transaction (the {@linkplain dev.reknit.runtime.durable unit})
+ * reject changes.
  *
- * <p>The undo log ends with the call. So the objects are rolled back at once, and get their new state from an image if
- * the unit turns out to have committed. A deciding store has applied its own part, and commits it as soon as the store
- * resumes, so the objects of that store keep their new state. Used by one thread at a time.
+ * <p>The undo log ends with the call. So the objects are rolled back at once, and get their new state from an in-memory
+ * copy if the unit turns out to have committed. A deciding store has applied its own part, and commits it as soon as
+ * the store resumes, so the objects of that store keep their new state. Used by one thread at a time.
  */
 public final class InDoubtUnit {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -18,7 +18,12 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Commits the changes that a call has made directly to parts of durable objects that it has not locked. */
+/**
+ * Saves the changes that a call has made to the {@linkplain dev.reknit.runtime.durable parts} of another durable object
+ * without calling that object, for example through a reference from its getter. The call does not hold that owner's
+ * lock. A transaction locks the owner if it is idle, and includes it; otherwise the owner commits after the call has
+ * released its locks.
+ */
 final class OtherOwners {
     /** The number of times that a commit waits {@linkplain CallJournal#betweenCalls briefly} for a running call. */
     private static final int MAX_WAITS = 100;

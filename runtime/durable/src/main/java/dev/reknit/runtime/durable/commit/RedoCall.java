@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One journaled call that logs effects. It belongs to one scope, and so to one thread. */
+/**
+ * One running call of a journaled method, whose changes the {@link RedoJournal} commits when it returns. Encodes the
+ * arguments if the method stores them, and waits for the fsync. Used by the calling thread.
+ */
 final class RedoCall extends JournalGate.JournaledCall {
     private final ObjectContext object;
     private final ReferredObjects referred;

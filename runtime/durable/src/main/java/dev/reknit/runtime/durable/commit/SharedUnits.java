@@ -20,9 +20,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the atomic units that a store shares with other participants. When the store is opened, this class asks the
- * deciders for the outcome of each unit that the store has only prepared. The store's own decisions stay in the journal
- * for as long as other participants may ask for them. Thread-safe.
+ * Manages the two-phase commits ({@linkplain dev.reknit.runtime.durable units}) that a store shares with other stores
+ * or databases. When the store is opened, this class asks the deciders for the outcome of each unit that the store has
+ * only prepared. The store's own decisions stay in the journal for as long as other participants may ask for them.
+ * Thread-safe.
  */
 public final class SharedUnits {
     private final String name;

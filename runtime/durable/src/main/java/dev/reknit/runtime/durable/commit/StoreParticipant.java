@@ -26,9 +26,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents one store in an atomic unit. If the store is the only participant, it writes one redo record. In a
- * two-phase commit it logs the changes, followed by a record that prepares or decides them. Used only by the unit's
- * thread, which holds the locks of the objects.
+ * Represents one store in the transaction of an atomic call (a {@linkplain dev.reknit.runtime.durable unit}). If the
+ * store is the only participant, it writes one redo record. In a two-phase commit it logs the changes, followed by a
+ * record that prepares or decides them. Used only by the unit's thread, which holds the locks of the objects.
  */
 final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;

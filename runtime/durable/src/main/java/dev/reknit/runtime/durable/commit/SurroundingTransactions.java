@@ -5,7 +5,11 @@ import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.CheckpointGate;
 
-/** Relates the calls on an object that are not atomic to the database transaction around them. Thread-safe. */
+/**
+ * Handles a call that is not {@code @Atomic}, but runs inside a database transaction. With {@code joinTransactions},
+ * the call joins that transaction. Otherwise its changes survive a rollback of the database, which this class reports.
+ * Thread-safe.
+ */
 public final class SurroundingTransactions implements Runnable {
     private final ObjectContext object;
     private final Deciders deciders;

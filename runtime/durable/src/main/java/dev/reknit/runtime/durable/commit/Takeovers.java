@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Examines the parts that, according to the last encoding, have moved into a state from the states of other durable
- * objects. The caller holds the lock of the receiving object.
+ * Detects mutable {@linkplain dev.reknit.runtime.durable parts} that two durable objects contain at once, and so save
+ * as separate copies. The candidates are the parts that an object has just encoded, and that belonged to another object
+ * before. The caller holds the lock of the receiving object.
  */
 public final class Takeovers {
     private Takeovers() {}

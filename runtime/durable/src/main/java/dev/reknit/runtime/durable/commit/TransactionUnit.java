@@ -18,9 +18,9 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The atomic unit of a transaction that began before the first call that joins it. Its scope encloses those of all
- * later calls in the transaction. So the objects that they change stay locked, and can be rolled back, until the
- * transaction ends. Not thread-safe.
+ * Makes calls on durable objects commit or roll back with a database transaction that began before them. It opens one
+ * {@linkplain dev.reknit.runtime.durable scope} of the undo log around all calls that join the transaction. So the
+ * objects that they change stay locked, and can be rolled back, until the transaction ends. Not thread-safe.
  */
 public final class TransactionUnit implements PendingUnit {
     /** Holds the leases of {@code @Locked} methods until the surrounding atomic unit ends. */

@@ -28,9 +28,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the undo log for the durable objects that an atomic unit has changed, and enlists their stores. Rejects a
- * change to a part of an object that the unit has not locked, because other threads may have seen that change, or saved
- * it without the unit's other changes. Not thread-safe.
+ * Searches the undo log for the durable objects that a transaction (a {@linkplain dev.reknit.runtime.durable unit}) has
+ * changed, and enlists their stores. Rejects a change to a part of an object that the unit has not locked, because
+ * other threads may have seen that change, or saved it without the unit's other changes. Not thread-safe.
  */
 public final class UnitChanges implements ChangedObjects {
     private final AtomicUnit unit;

@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects an atomic unit that has changed an untracked part, such as an array or a date, of a durable object which it
- * has not locked. Not thread-safe.
+ * Rejects a transaction that has changed an {@linkplain dev.reknit.runtime.durable untracked part}, such as an array or
+ * a date, of a durable object which it has not locked. Not thread-safe.
  */
 final class UnlockedParts {
     private final UndoLog log;

@@ -32,8 +32,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one pack with the objects that have changed since the last one. It merges the newest packs into it while they
- * are of similar size, so a store has few packs, and rewrites an entry a logarithmic number of times.
+ * One run of compaction: writes a {@linkplain dev.reknit.runtime.durable pack} with the objects that have changed since
+ * the last pack. It merges the newest packs into it while they are of similar size, so a store has few packs, and
+ * rewrites an entry a logarithmic number of times.
  */
 final class Compaction {
     /** If more objects than this have checkpoint files, the files of small passive objects move into the pack. */

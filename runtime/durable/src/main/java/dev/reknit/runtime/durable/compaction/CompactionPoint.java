@@ -9,7 +9,10 @@ import dev.reknit.runtime.journal.UnitRecord;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Chooses the position up to which a compaction replaces the log. Used only by the checkpoint writer. */
+/**
+ * Chooses the journal position up to which a compaction may replace records. It must precede every record whose outcome
+ * is still open, such as that of a prepared transaction. Used only by the checkpoint writer.
+ */
 final class CompactionPoint {
     /** The maximum number of attempts to find an object settled. Each attempt waits briefly for the object's lock. */
     private static final int ATTEMPTS = 10;

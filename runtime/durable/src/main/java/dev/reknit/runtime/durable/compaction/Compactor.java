@@ -32,11 +32,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a store is compacted, and switches it to the new packs. Thread-safe; the work is done by the thread that
- * writes checkpoints, while calls continue.
+ * Decides when the journal of a store is compacted into {@linkplain dev.reknit.runtime.durable packs}, and switches the
+ * store to the new packs. Thread-safe; the work is done by the thread that writes checkpoints, while calls continue.
  *
- * <p>A crash is harmless at each step: the pack becomes durable, the log announces it, the merged packs are deleted,
- * and the log is pruned.
+ * <p>A crash is harmless at each step: the pack becomes durable, a journal record announces it, the merged packs are
+ * deleted, and the journal is pruned.
  */
 public final class Compactor implements StoreExtension {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;

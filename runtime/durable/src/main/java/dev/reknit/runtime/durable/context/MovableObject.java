@@ -7,8 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object of a shared store that every process has a copy of. A call locks its row in the database, and catches up if
- * another process has changed it. Getters take no lock: they compare the version. Thread-safe.
+ * An object of a {@linkplain dev.reknit.runtime.durable shared store} that no process owns: each may hold a copy, and
+ * call it. A call locks its row in the database, and catches up if another process has changed it. Getters take no
+ * lock: they compare the version. Thread-safe.
  */
 public interface MovableObject extends Residence {
     @Override

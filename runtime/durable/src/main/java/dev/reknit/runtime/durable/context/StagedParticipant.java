@@ -4,8 +4,8 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Participant;
 
 /**
- * The journal of one store as a transaction participant. It can also delegate the commit of its record to another
- * participant.
+ * A store in a transaction that can skip the two-phase commit: it appends an ordinary commit record, and leaves it to
+ * another participant to commit that record.
  */
 public interface StagedParticipant extends Participant {
     /** Appends the changes as an ordinary commit record. {@link #finish} or {@link #takeBack} follows. */

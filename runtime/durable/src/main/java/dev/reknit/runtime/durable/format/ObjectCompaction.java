@@ -16,8 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts one object: merges its redo records into an image by the rules of recovery, and copies (<i>carries</i>) the
- * records that cannot be merged into the new entry. Loads no class of the application. An instance is used once, by one
+ * Compacts one object: merges its redo records into one full state (an <i>image</i>) by the rules of recovery, and
+ * copies (<i>carries</i>) the records that cannot be merged into its entry in the new
+ * {@linkplain dev.reknit.runtime.durable pack}. Loads no class of the application. An instance is used once, by one
  * thread.
  */
 public final class ObjectCompaction {

@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces damaged or missing packs with one pack that contains all intact data. Writing that pack is the only step, so
- * a crash changes nothing. Used by one thread, on a store that is not being written to.
+ * Replaces damaged or missing {@linkplain dev.reknit.runtime.durable packs} with one pack that contains all intact
+ * data. Writing that pack is the only step, so a crash changes nothing. Used by one thread, on a store that is not
+ * being written to.
  *
  * <p>An unreadable block may have held a newer state of an object, or its tombstone. The {@link TombstoneCopy} supplies
  * the tombstones. Other entries of older packs in the block's key range may be outdated, and are kept or dropped as the

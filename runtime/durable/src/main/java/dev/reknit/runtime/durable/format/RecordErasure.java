@@ -10,7 +10,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes parts of journal records. Each method returns the remaining data: null if unchanged, empty if none is left.
+ * Rewrites journal records without the data of erased objects, or without their references to files that a restore
+ * omits. Each method returns the remaining data: null if unchanged, empty if none is left.
  */
 public final class RecordErasure {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);

@@ -35,9 +35,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records where a store keeps each object: in checkpoint files, in packs, and in the log after the packs. Building the
- * index changes nothing in the store, and does no work for objects that are only in packs. Thread-safe once it is
- * built.
+ * Records where a store keeps each object: in checkpoint files, in {@linkplain dev.reknit.runtime.durable packs}, and
+ * in the journal after the packs. Building the index changes nothing in the store, and does no work for objects that
+ * are only in packs. Thread-safe once it is built.
  */
 public final class StoreIndex {
     private final Store store;

@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the files for a moment among the backups of a store and its other copies.
+ * Finds the files from which a store can be restored to a given time or journal position, among its backups and its
+ * other copies. Each earlier restore has started a new branch of the journal, called a history.
  *
  * <p>A time selects the {@link History} that the store had at that time, even if a restore has abandoned it since. A
  * position selects the newest history that reaches it. A copy of a later history serves up to the position at which it

@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The packs that a {@link Timeline} starts from. Lookups in ascending order read each block once. Not thread-safe. */
+/**
+ * Looks up objects in the {@linkplain dev.reknit.runtime.durable packs} that hold the oldest states of a
+ * {@link Timeline}. Lookups in ascending order read each block once. Not thread-safe.
+ */
 final class BasePacks {
     private final Store store;
     private final PackFinder finder;

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The files of backups, continued by those of a later state of the store. Closing it closes only the backups. */
+/**
+ * A read-only folder that combines the files of backups with those of a later copy of the store, so that a restore can
+ * reach a moment after the last backup. Closing it closes only the backups.
+ */
 final class JoinedFolder extends ReadFolder {
     private final Folder backups;
     private final SortedMap<String, Folder> places;

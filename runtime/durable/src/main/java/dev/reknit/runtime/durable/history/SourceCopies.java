@@ -23,7 +23,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which stores are later states of a source of backups, as opposed to its clones and to other stores. */
+/**
+ * Finds the copies of a backed-up store (the <i>source</i>) whose journal a restore may append to the backups: in the
+ * store's own folder, or at the site to which it is shipped. Clones of the store and unrelated stores are excluded.
+ */
 public final class SourceCopies {
     private final BackupRepository backups;
     private final String source;

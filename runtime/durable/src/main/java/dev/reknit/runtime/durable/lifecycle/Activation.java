@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One thread's construction of an object that the runtime needs. Other threads wait for the construction to end. */
+/**
+ * The construction of a durable object by the runtime rather than the application: for {@code Checkpoints.get}, or
+ * because a recovered object refers to it. Other threads wait for the construction to end.
+ */
 public final class Activation {
     private static final long DEADLOCK_CHECK_MILLIS = 250;
     private static final ThreadLocal<@Nullable Activation> CURRENT = new ThreadLocal<>();

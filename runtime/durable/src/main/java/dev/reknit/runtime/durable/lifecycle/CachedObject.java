@@ -2,7 +2,10 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import java.util.function.Function;
 
-/** An object that was obtained by key, as the cache sees it. Thread-safe. */
+/**
+ * A durable object in the cache of {@code Checkpoints.get}. Through this interface the cache weighs, saves and evicts
+ * the object, whatever its kind of store. Thread-safe.
+ */
 public interface CachedObject {
     Object object();
 

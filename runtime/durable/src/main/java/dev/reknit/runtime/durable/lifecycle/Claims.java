@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps each identity in a store to its live object. Two objects with one identity would overwrite each other's changes,
- * so the second is rejected. The first is never fenced, because the application may still use it, which only the
- * garbage collector can determine. Thread-safe.
+ * so the second is rejected. The first is never closed in its favour, because the application may still use it, which
+ * only the garbage collector can determine. Thread-safe.
  *
  * <p>A {@link DurableObject} refers to much of its state, so it is held weakly here, and strongly by the application's
  * object. While a changed object has to be saved, its {@link Checkpointer} pins both.

@@ -5,7 +5,8 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
 
 /**
- * The undo entry for a durable object that an atomic unit has constructed. Rolling it back frees the object's identity.
+ * The undo log's entry for a durable object that was constructed in a transaction. A rollback frees the object's name
+ * and key for another object.
  */
 final class ConstructedUndo extends Undo {
     private static final Undo CONSTRUCTED = new ConstructedUndo();

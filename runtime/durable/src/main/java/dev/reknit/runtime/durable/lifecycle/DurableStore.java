@@ -46,7 +46,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A store and its durable objects. Thread-safe. */
+/**
+ * An open store with its live durable objects. It admits new objects, prunes the journal, and saves the objects when it
+ * is closed. Thread-safe.
+ */
 public final class DurableStore {
     private static final int MAX_FINAL_ROUNDS = 3;
 

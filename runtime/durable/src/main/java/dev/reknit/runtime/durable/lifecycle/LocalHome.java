@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The objects of a store that belongs to this process. */
+/** The {@link ObjectHome} for a store that only this process uses. */
 public final class LocalHome extends StoreHome {
     private final DurableStore store;
     private final ObjectAssembly assembly;

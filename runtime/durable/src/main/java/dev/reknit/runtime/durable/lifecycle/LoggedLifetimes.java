@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Persists the totals of {@link Lifetimes} in a store's journal, so that they outlast the process. Subjects with new
- * failures or repairs are written within a minute. All are written hourly, at shutdown, and before their records are
- * pruned. Thread-safe.
+ * Persists the failure and repair statistics of {@link Lifetimes} in a store's journal, so that they outlast the
+ * process. Subjects with new failures or repairs are written within a minute. All are written hourly, at shutdown, and
+ * before their records are pruned. Thread-safe.
  */
 final class LoggedLifetimes implements RecordReader {
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-/** Creates the runtime's side of an object, with the journal mode and the extensions that its class needs. */
+/**
+ * Creates the {@link DurableObject} for an object of the application, with the journal mode and the extensions that its
+ * class needs.
+ */
 @FunctionalInterface
 public interface ObjectAssembly {
     DurableObject assemble(NewObject object, DurableStore store);

@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import org.jspecify.annotations.Nullable;
 
-/** The stores that a store may have shared a two-phase commit with. */
+/** Finds other stores by name, so that a store can resolve the two-phase commits that it has shared with them. */
 public interface OtherStores {
     /** For a store that is only read or erased, and resolves no transaction. */
     OtherStores NONE = new OtherStores() {

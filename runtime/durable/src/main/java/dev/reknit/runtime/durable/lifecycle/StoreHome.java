@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A home whose live objects are {@link DurableObject}s, which write to a {@link DurableStore}. */
+/** An {@link ObjectHome} whose live objects are {@link DurableObject}s, which write to a {@link DurableStore}. */
 public abstract class StoreHome implements ObjectHome {
     /** Returns the live object with an identity, or null. */
     public abstract @Nullable DurableObject find(Identity identity);

@@ -23,8 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the passive objects of one class that have outbox messages, such as the objects of a process that has crashed.
- * Loading starts their delivery; a failed load is retried after a pause. The rounds of a sweep never overlap.
+ * Loads the objects of one class that have outbox messages but are not in memory, such as the objects of a process that
+ * has crashed. Loading starts their delivery; a failed load is retried after a pause. The rounds of a sweep never
+ * overlap.
  */
 public final class OutboxSweep {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);

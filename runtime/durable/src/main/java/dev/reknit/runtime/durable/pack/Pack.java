@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** One pack, with its index in memory. The store, backups and shipping treat a pack as a snapshot. Thread-safe. */
+/**
+ * An immutable file with the compacted journal records of many objects, sorted by identity. Its index is held in
+ * memory. The store, backups and shipping treat a pack as a snapshot. Thread-safe.
+ */
 public final class Pack {
     /** The type of the first record, which lists the packs that this one builds on. */
     public static final int HEAD = 16;

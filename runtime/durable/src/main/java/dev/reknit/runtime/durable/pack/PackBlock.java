@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of one block of a pack. An entry omits its name and its classes if they equal those of the
+ * Reads the entries of one block of a {@link Pack}. An entry omits its name and its classes if they equal those of the
  * preceding entry.
  */
 final class PackBlock {

@@ -5,7 +5,7 @@ import dev.reknit.runtime.journal.CommitRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A growing buffer for the variable-length values of a pack, and the methods that read them. */
+/** A growing buffer for the variable-length values of a {@link Pack}, and the methods that read them. */
 final class PackBytes {
     private ByteBuffer buffer = ByteBuffer.allocate(128);
 

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of several packs in the order of their identities. If several packs have an entry for an identity,
- * the newest pack takes precedence. Not thread-safe.
+ * Reads the entries of several {@link Pack}s in the order of their identities. If several packs have an entry for an
+ * identity, the newest pack takes precedence. Not thread-safe.
  */
 public final class PackCursor {
     private final List<Position> positions = new ArrayList<>();

@@ -4,7 +4,10 @@ import dev.reknit.runtime.durable.Identity;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** An encoded {@link PackedObject}, or a tombstone that hides the entries of older packs. */
+/**
+ * The entry of one object in a {@link Pack}: an encoded {@link PackedObject}, or a <i>tombstone</i>, which says that
+ * the object was removed and hides its entries in older packs.
+ */
 public record PackEntry(Identity identity, boolean mayHaveMessages, ByteBuffer classes, ByteBuffer body) {
     static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 

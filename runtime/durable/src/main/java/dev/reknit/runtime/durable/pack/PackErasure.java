@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Rewrites the packs of a store as one pack without some objects. That needs every block: the damaged pack has to stay
- * as it is, so that a repair can find its good copy, and the site keeps that copy.
+ * Erases objects by rewriting all {@link Pack}s of a store as one pack without them. It fails if any block is damaged:
+ * that pack has to stay as it is, so that log shipping retains its intact copy and a repair can find that copy.
  */
 public final class PackErasure {
     private PackErasure() {}

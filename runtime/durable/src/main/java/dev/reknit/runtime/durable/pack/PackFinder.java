@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Finds the current packs among the snapshots of a store, and the ones that are missing. Not thread-safe. */
+/**
+ * Finds the current {@link Pack}s among the snapshot files of a store, and the ones that are missing. Not thread-safe.
+ */
 public final class PackFinder {
     private final Store store;
     private final NavigableMap<Long, Head> heads = new TreeMap<>();

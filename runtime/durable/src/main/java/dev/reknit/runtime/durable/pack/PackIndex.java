@@ -9,7 +9,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-/** The first key and the offset of each block of a pack, and a Bloom filter of its keys. Immutable once it is built. */
+/**
+ * The first key and the offset of each block of a {@link Pack}, and a Bloom filter of its keys. Immutable once it is
+ * built.
+ */
 final class PackIndex {
     /** The size of the Bloom filter per key, which yields about two false positives in a hundred lookups. */
     private static final int FILTER_BITS_PER_KEY = 10;

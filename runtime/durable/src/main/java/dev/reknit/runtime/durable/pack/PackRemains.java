@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The intact blocks of a pack that may be damaged or missing, and the ranges of keys between them. Not thread-safe. */
+/**
+ * What a repair can still read of a damaged or missing {@link Pack}: its intact blocks, and the ranges of keys between
+ * them. Not thread-safe.
+ */
 public final class PackRemains {
     private final String label;
     private final List<Supplier<PackBlock>> blocks = new ArrayList<>();

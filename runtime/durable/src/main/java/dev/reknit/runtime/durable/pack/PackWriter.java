@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one pack into a snapshot: the head, the blocks, the end mark, the index, and the offset of the index. */
+/**
+ * Writes one {@link Pack} into a snapshot file: the head, the blocks, the end mark, the index, and the offset of the
+ * index.
+ */
 public final class PackWriter {
     private static final int BLOCK_BYTES = 2 << 10;
     private static final int RECORD_BYTES = 1 << 20;

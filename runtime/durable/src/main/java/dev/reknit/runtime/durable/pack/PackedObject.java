@@ -13,8 +13,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that compaction has kept of the log records of one object. The object's state consists of the image or a
- * checkpoint file, followed by the carried records, followed by the log after the packs.
+ * The data of one object in a {@link Pack}. Recovery starts from a full state, which is the {@code image} or a
+ * checkpoint file. It then applies the {@code records}, and finally the journal after the packs.
  *
  * @param number the object's number in the log
  * @param floor the position up to which records were discarded; an older checkpoint file cannot be brought up to date

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A second copy of the tombstones of a store's packs. If a pack is lost, a repair falls back on the older packs, and
- * this copy keeps the removed objects in those packs from reappearing.
+ * A second copy of the tombstones in a store's {@link Pack}s, which are the entries of removed objects. If a pack is
+ * lost, a repair falls back on the older packs, and this copy keeps the removed objects in those packs from
+ * reappearing.
  *
  * <p>The copy is a pack that contains only tombstones, builds on the newest pack, and has the same position. So a
  * reader that mistakes the copy for the newest pack finds the same objects.

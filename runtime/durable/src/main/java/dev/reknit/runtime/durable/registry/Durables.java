@@ -32,7 +32,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The durable objects of an environment. Assembles each new object, and passes it to its home. Thread-safe. */
+/**
+ * The durable objects of an environment. Assembles each new object, and passes it to the
+ * {@linkplain dev.reknit.runtime.durable home} of its store. Thread-safe.
+ */
 public final class Durables {
     private final Environment environment;
     private final ReplayHazards hazards;

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the recently used objects of one store reachable, up to a size and an idle time. Passivation only drops this
+ * Keeps the recently used objects of one store reachable, up to a size and an idle time. Eviction only drops this
  * reference, so an object that is still in use remains the one object of its key. An object is weighed again after each
  * call that has made it grow. Thread-safe.
  */

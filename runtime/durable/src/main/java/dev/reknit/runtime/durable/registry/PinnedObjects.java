@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the objects that stay reachable although the cache does not account for them. An object is pinned for some
- * seconds after a change that is not journaled, or after it has handed out an array. Under load, the objects pinned
- * during those seconds would fill the heap. So the threads that pin objects also unpin the oldest objects, which
- * throttles those threads.
+ * Limits the memory of <i>pinned</i> objects, which the runtime keeps reachable until they are saved, even if the
+ * {@link ObjectCache} has evicted them. An object is pinned for some seconds after a change that is not journaled, or
+ * after it has handed out an array. Under load, the objects pinned during those seconds would fill the heap. So the
+ * threads that pin objects also unpin the oldest objects, which throttles those threads.
  *
  * <p>An evicted object counts with its weight. The size of a change is unknown until it is encoded, so each object with
  * unsaved changes also counts with the growth that recently saved objects have had. Thread-safe.

@@ -3,7 +3,10 @@ package dev.reknit.runtime.durable.registry;
 import dev.reknit.runtime.GeneratedClasses;
 import java.util.Arrays;
 
-/** Classifies a subclass of a durable class, when the superclass's constructor runs for one of its instances. */
+/**
+ * The kinds of subclass that a durable class can have. When the durable class's constructor runs for an instance of a
+ * subclass, the kind decides whether that instance is saved.
+ */
 public enum SubclassKind {
     /** The subclass, or a class between the two, is itself woven as durable, and has its own gate. */
     DURABLE_BY_ITSELF,

@@ -27,10 +27,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of the proxy, within its scope and under its lock. Only the changes of the current primary are committed,
- * through the caller's undo log; so the journal, checkpoints and enclosing calls see an ordinary call. Standbys repeat
- * the call with their own undo logs. If they outvote the primary, all roll the call back, and it is retried with
- * another primary. Not thread-safe.
+ * One call on the proxy of a {@link ReplicaSet}, which holds the proxy's lock and can still be rolled back. Only the
+ * changes of the current primary are committed, through the caller's undo log; so the journal, checkpoints and
+ * enclosing calls see an ordinary call. Standbys repeat the call with their own undo logs. If they outvote the primary,
+ * all roll the call back, and it is retried with another primary. Not thread-safe.
  */
 final class ReplicaCall {
     private static final Undo REPEATED = new RepeatedUndo();

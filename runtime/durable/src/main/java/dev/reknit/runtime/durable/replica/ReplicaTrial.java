@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tentative calls on a {@link ReplicatedObject} within an open scope, which can still roll them back. Used by the
- * holder of the object's lock.
+ * Runs calls on a {@link ReplicatedObject} tentatively, so that the members of a cluster can compare fingerprints of
+ * the effects while the calls can still be rolled back. Used by the holder of the object's lock.
  */
 final class ReplicaTrial implements ReplicatedStore.Trial {
     private final ReplicatedObject replica;

@@ -38,8 +38,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runtime's side of an object that several processes hold at once. Its journaled calls go to the {@link
- * ReplicatedStore}, which executes them here in log order. Any other change is rolled back.
+ * The runtime's counterpart of an object of which each member of a cluster holds a replica. Its journaled calls go to
+ * the {@link ReplicatedStore}, which executes them here in log order. Any other change is rolled back.
  */
 public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
     /** These methods read the local copy without asking other members. */

@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The parts of a state that have transient fields. The state is searched once after each load or checkpoint; from then
- * on, the journal records show the new parts. Guarded by the object's lock.
+ * Lists the {@linkplain dev.reknit.runtime.durable parts} of a shared object that have transient fields, which may be
+ * caches that {@link ConstructedState} has to reset. The state is searched once after each load or checkpoint; from
+ * then on, the journal records show the new parts. Guarded by the object's lock.
  */
 final class CachingParts implements Consumer<Object> {
     private final UnsavedState state;

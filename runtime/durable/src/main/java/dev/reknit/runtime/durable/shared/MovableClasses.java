@@ -8,7 +8,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 
-/** Makes sure that every method which can reach the state of a movable object brings it up to date first. */
+/**
+ * Checks that a class can be a {@link SharedObject}, and enables the interception of its getters. Another process may
+ * change such an object at any time, so every method that uses its state must first bring it up to date.
+ */
 final class MovableClasses {
     private static final ClassValue<Boolean> GUARDED = new ClassValue<>() {
         @Override

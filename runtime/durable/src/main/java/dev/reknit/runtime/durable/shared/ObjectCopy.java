@@ -35,9 +35,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory state of a {@link SharedObject}, and the image that it was recovered from. The copy <i>catches up</i>
- * by applying the redo records of other processes. If that is not possible it is <i>reloaded</i>, which keeps the Java
- * object and its {@link LiveParts}, and recovers them under a new {@link DurableObject}.
+ * The in-memory state of a {@link SharedObject}, and the stored bytes (its <i>image</i>) that it was recovered from.
+ * The copy <i>catches up</i> by applying the redo records of other processes. If that is not possible it is
+ * <i>reloaded</i>, which keeps the Java object and its {@link LiveParts}, and recovers them under a new
+ * {@link DurableObject}.
  *
  * <p>{@code Checkpoints.get} returns a cached object without querying the database, so a reload may find that the
  * object was removed. If the object has been requested since it was last seen in the database, it then starts again

@@ -27,7 +27,11 @@ import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Classifies the objects that the methods of a shared object return. */
+/**
+ * Answers two questions about the result of a {@link SharedObject}'s method. Is it an immutable value, which
+ * {@link CommittedReads} may take from a second instance? Does it expose a collection of the state, over which the
+ * caller may be iterating when the changes of another process arrive?
+ */
 final class ResultKinds {
     private static final ClassValue<Boolean> HAS_EQUALS = new ClassValue<>() {
         @Override

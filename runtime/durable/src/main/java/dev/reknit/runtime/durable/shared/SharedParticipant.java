@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The participant for one shared object in an atomic unit. Usually all participants are in one SQL transaction, and
- * each stages an ordinary commit record. Only a transaction in another database needs two phases: the objects commit
- * prepared records, and any process that loads them asks that database for the outcome. Used by the thread of the unit.
+ * Represents one {@link SharedObject} in the transaction of an atomic call (a
+ * {@linkplain dev.reknit.runtime.durable unit}). Usually all participants are in one SQL transaction, and each stages
+ * an ordinary commit record. Only a transaction in another database needs two phases: the objects commit prepared
+ * records, and any process that loads them asks that database for the outcome. Used by the thread of the unit.
  */
 final class SharedParticipant implements RowParticipant {
     private final SharedObject object;

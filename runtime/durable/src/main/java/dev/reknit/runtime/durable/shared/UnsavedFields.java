@@ -30,7 +30,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of one class that are not state, and so may cache a value that is derived from it. Thread-safe. */
+/**
+ * The fields of one class that are not saved, such as transient ones. They may cache values that are derived from the
+ * state, and that become stale when another process changes a {@link SharedObject}. Thread-safe.
+ */
 final class UnsavedFields {
     /** The classes whose unsaved fields do not depend on the state. */
     static final Set<Class<?>> INDEPENDENT = Set.of(Outbox.class);

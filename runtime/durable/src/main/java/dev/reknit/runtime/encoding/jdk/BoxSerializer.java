@@ -9,7 +9,10 @@ import dev.reknit.runtime.encoding.stored.Shape;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The serializer of a class whose values have a tag of their own. */
+/**
+ * The serializer of {@code String} or of a boxed primitive. Such a value is written inline, after a tag byte that
+ * identifies its type.
+ */
 final class BoxSerializer<T> extends Serializer {
     private final Class<T> type;
     private final BiConsumer<T, StateWriter> put;

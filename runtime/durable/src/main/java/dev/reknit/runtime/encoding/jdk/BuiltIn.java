@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The serializer of a class of the platform, put together from functions. */
+/** The serializer of a JDK class, defined by functions that write, create and fill its objects. */
 public final class BuiltIn<T> extends Serializer {
     private final BiConsumer<T, StateWriter> write;
     private final Function<StateReader, ? extends T> make;

@@ -5,7 +5,10 @@ import java.time.DateTimeException;
 import java.util.NoSuchElementException;
 import java.util.function.Supplier;
 
-/** Runs application constructors, comparators and collections on loaded values, which they may reject. */
+/**
+ * Runs a step of decoding that calls the application's constructors, comparators or collections. If they reject a
+ * loaded value, converts their exception into a {@link StateReadException} with a remedy.
+ */
 public final class ApplicationCode {
     private ApplicationCode() {}
 

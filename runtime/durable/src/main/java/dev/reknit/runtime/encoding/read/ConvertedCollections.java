@@ -27,11 +27,12 @@ import java.util.Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the saved list of a field that is a set now, and vice versa. The result has the order of the saved collection,
- * and is unmodifiable or thread-safe if that was. Not thread-safe.
+ * Converts a saved list to a set, or a saved set to a list, if the declared type of its field has changed. The result
+ * has the order of the saved collection, and is unmodifiable or thread-safe if that was. Not thread-safe.
  *
- * <p>A set takes the slot of the saved list, so that the loader hashes its elements only once they are complete. A list
- * is copied from the recovered set, because only that knows the order and can apply changes by key.
+ * <p>A set takes the {@linkplain dev.reknit.runtime.encoding slot} of the saved list, so that the loader hashes its
+ * elements only once they are complete. A list is copied from the recovered set, because only that knows the order and
+ * can apply changes by key.
  */
 final class ConvertedCollections {
     private static final Set<String> LISTS = Set.of("Ljava/util/List;", "Ljava/util/ArrayList;");

@@ -2,7 +2,10 @@ package dev.reknit.runtime.encoding.read;
 
 import java.util.Arrays;
 
-/** A FIFO queue of the slots whose objects are created, but whose fields and contents are not yet loaded. */
+/**
+ * A FIFO queue of the {@linkplain dev.reknit.runtime.encoding slots} whose objects are created, but whose fields and
+ * contents are not yet loaded.
+ */
 final class FillQueue {
     private int[] slots = new int[8];
     private int first;

@@ -4,7 +4,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Takes the changes by key of a saved set for the list in a final field. Such a change may add a present element. */
+/**
+ * Applies the saved additions and removals of a set to a list, if a final field held a set and now holds a list. They
+ * go through a temporary set, since an addition may name an element that is already present.
+ */
 final class ListOfKeys {
     final Set<Object> set;
     private final List<Object> list;

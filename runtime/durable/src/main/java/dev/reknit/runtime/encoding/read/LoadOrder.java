@@ -9,7 +9,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Schedules the loading of fields and contents for a {@link ObjectLoader}. Objects are loaded in order of creation, so
+ * Schedules the loading of fields and contents for an {@link ObjectLoader}. Objects are loaded in order of creation, so
  * that deep structures need no deep stack. Not thread-safe.
  *
  * <p>An object that refers to an {@linkplain EagerObjects eager object} is postponed until all others are loaded. Its

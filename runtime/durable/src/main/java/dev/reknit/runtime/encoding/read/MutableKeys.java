@@ -12,7 +12,8 @@ import java.util.SortedSet;
 
 /**
  * Finds the hash tables that a {@link GraphPatch} has left with a key in the wrong bucket. If another process removes a
- * key, changes it and adds it again at the same position, its record has only the key. Guarded by the graph's lock.
+ * key, changes it and adds it again at the same position, its record contains the changed key but no change of the
+ * table, so the patch does not rehash the key. Guarded by the graph's lock.
  */
 final class MutableKeys {
     private static final ClassValue<Boolean> HAS_HASH_CODE = new ClassValue<>() {

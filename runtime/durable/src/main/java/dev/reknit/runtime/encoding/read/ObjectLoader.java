@@ -46,7 +46,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and fills the objects of a {@link GraphDecoding}. Not thread-safe.
+ * Creates and fills the objects of a {@link GraphDecoding}. Each is addressed by its <i>slot</i>, an index into
+ * {@link Slots}. Not thread-safe.
  *
  * <p>An object is created at the first reference to it, by generated code that reads its final fields. Its other fields
  * and its contents are loaded later, in {@link LoadOrder}. Hashed and sorted collections are filled last, by

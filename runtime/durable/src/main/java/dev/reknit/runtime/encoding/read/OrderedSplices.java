@@ -20,8 +20,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The splices of one entry, for a collection that has an order but no access by index. They can be applied directly if
- * they are at the ends of a deque; or if they remove keys from a linked map or set, replace values, or append. Used once.
+ * Applies the {@linkplain dev.reknit.runtime.encoding splices} that another process has saved to a live deque, linked
+ * map or linked set, which has no access by index. That is possible if they are at the ends of a deque, or if they only
+ * remove keys, replace values or append. Otherwise {@link PatchEntries} refills the collection. Used once.
  */
 final class OrderedSplices implements PieceTable.Observer {
     private final Object collection;

@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The classes of a live graph, and whether they allow a {@link GraphPatch}. They do unless an object may hold data that
- * is derived from other objects, which a patch would leave out of date: in unsaved fields, by an {@code AfterRecovery}
- * method, or by the code of a library or codec. Guarded by the graph's lock.
+ * Decides whether the classes of a live graph allow a {@link GraphPatch}. They do not if an object may hold data that
+ * is derived from other objects, which a patch would leave out of date. Such data comes from unsaved fields, an
+ * {@code AfterRecovery} method, or the code of a library or codec. Guarded by the graph's lock.
  */
 final class PatchClasses {
     private final ClassTable table;

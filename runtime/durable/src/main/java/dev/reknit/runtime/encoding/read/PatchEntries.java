@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the entries of one encoding for a {@link GraphPatch}. An {@link ObjectLoader} creates the new objects, and
- * refills those that are written whole. Fields, keys, and the splices of lists and arrays are changed directly, and
- * so are most {@link OrderedSplices}. Any other edited collection is refilled from its encoded copy.
+ * refills those that are written whole. Fields, keys, and the {@linkplain dev.reknit.runtime.encoding splices} of lists
+ * and arrays are changed directly, and so are most {@link OrderedSplices}. Any other edited collection is refilled from
+ * its encoded copy.
  *
  * <p>A change by key is declined unless the key is a value or is hashed by identity, because the hash or order of any
  * other key may have changed together with the collection. Used once.

@@ -9,8 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Stands for a comparator or a clock in a {@link ReadRehearsal}. It orders keys by their first appearance, so that a
- * collection keeps and finds all that are not equal. Not thread-safe.
+ * A placeholder for a comparator or clock that the constructor would have set, since a {@link ReadRehearsal} runs no
+ * constructor. It orders keys by their first appearance, so that a sorted collection keeps and finds all distinct keys.
+ * Not thread-safe.
  */
 final class SubstituteValue extends Clock implements Comparator<Object> {
     private final Map<Object, Integer> ranks = new HashMap<>();

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The newest bytes of the fields that entries of a {@link StoredGraph} have changed since an object's record. */
+/**
+ * Collects the newest bytes of the fields that were saved individually after their object was last saved whole, and
+ * merges them into that object's bytes for a {@link StoredGraph}.
+ */
 final class EditedFields {
     private final Map<Integer, byte[]> byIndex = new HashMap<>(4);
 

@@ -3,10 +3,10 @@ package dev.reknit.runtime.encoding.stored;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last entry of a shared object's checkpoint, which keeps object numbers unique among processes. Without it, a
- * process that loads the checkpoint would assign the numbers of removed objects again, while another process may still
- * have those objects. It is written as further contents of an object that does not exist, so every reader reserves its
- * number.
+ * The last entry in the checkpoint of an object that several processes share. It keeps
+ * {@linkplain dev.reknit.runtime.encoding object numbers} unique among processes. Without it, a process that loads the
+ * checkpoint would assign the numbers of removed objects again, while another process may still have those objects. It
+ * is written as further contents of an object that does not exist, so every reader reserves its number.
  *
  * @param number a number above all that have been assigned
  * @param uniqueSince a position of the journal; all states from there on mean the same object by the same number

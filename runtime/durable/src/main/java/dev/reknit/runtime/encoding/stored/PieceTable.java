@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies edits to the encoded body of a collection or array: its fields, followed by its elements. Needs no
- * application class. Not thread-safe.
+ * Applies {@linkplain dev.reknit.runtime.encoding edits} to the encoded body of a collection or array: its fields,
+ * followed by its elements. Needs no application class. Not thread-safe.
  *
  * <p>The elements are ranges of blocks in a randomized search tree, so a splice takes expected logarithmic time at any
  * position. When the pieces take more memory than the body, they are copied into one block again, which is amortized

@@ -2,7 +2,10 @@ package dev.reknit.runtime.encoding.stored;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a value cannot be saved, before the path to it is known. */
+/**
+ * Thrown by a serializer for a value that cannot be saved. The encoder catches it, and reports the failure with the
+ * path of fields that leads to the value.
+ */
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.encoding.stored;
 
-/** The first byte of a reference. */
+/**
+ * The values of the first byte of an encoded reference, which says what it is: null, the number of an object, or an
+ * inline value.
+ */
 public final class Tag {
     public static final int NULL = 0;
 

@@ -6,7 +6,10 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 
-/** Implements {@link dev.reknit.Checkpointed#initializeAddedFields}. */
+/**
+ * Runs the initializers of the fields that were added to a class after an object was saved, if
+ * {@link dev.reknit.Checkpointed#initializeAddedFields} is set.
+ */
 public final class AddedFields {
     private AddedFields() {}
 

@@ -10,7 +10,10 @@ import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Describes the fields that the {@link FieldMapping} of a class has left without a counterpart. */
+/**
+ * Explains to the user which stored fields recovery would not read, and which current fields it would not set,
+ * according to the {@link FieldMapping} of a class.
+ */
 public final class FieldDifferences {
     private FieldDifferences() {}
 

@@ -6,7 +6,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.state.Marked;
 
-/** Recognizes the objects that cannot change. */
+/** Recognizes deeply immutable (<i>fixed</i>) objects, which several durable objects can contain without harm. */
 public final class FixedObjects {
     private FixedObjects() {}
 

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Replays the recording of a {@link FormOutput} to one class of a library object. */
+/** The stream from which a library class's Java deserialization code reads what a {@link FormOutput} has recorded. */
 final class FormInput extends ObjectInputStream {
     /** The dropped fields that were reported. */
     private static final Set<String> DROPPED = ConcurrentHashMap.newKeySet();

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what one class of a library object writes. This stream does not serialize the written objects itself, so each
- * keeps its identity.
+ * The stream that records what a library class's Java serialization code, such as {@code writeObject}, writes. This
+ * stream does not serialize the written objects itself, so each keeps its identity.
  */
 final class FormOutput extends ObjectOutputStream {
     final String name;

@@ -17,8 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves a library object through the serialized form that its class defines. Libraries keep that form stable across
- * versions, and rebuild their hash tables from it. The contents of the record are the output of a {@link FormWriter}.
+ * Saves a library object through the <i>form</i> that its class defines for Java serialization. Libraries keep that
+ * form stable across versions, and rebuild their hash tables from it. The contents of the record are the output of a
+ * {@link FormWriter}.
  */
 public final class FormSerializer extends Serializer {
     private static final String FORMER_VERSION = "Use the version of the library that wrote it.";

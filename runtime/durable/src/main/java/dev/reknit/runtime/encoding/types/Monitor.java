@@ -4,8 +4,9 @@ import dev.reknit.runtime.encoding.jdk.BuiltIn;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 
 /**
- * Replaces a {@code new Object()} that a constructor assigns to a saved field. Other plain objects are not replaced,
- * since they may be sentinels that are compared with a constant, which a recovered copy would not match.
+ * A lock object that can be saved. It replaces a {@code new Object()} that a constructor assigns to a saved field.
+ * Other plain objects are not replaced, since they may be sentinels that are compared with a constant, which a
+ * recovered copy would not match.
  */
 public final class Monitor {
     public static final Serializer SERIALIZER = BuiltIn.<Monitor>object(

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.encoding.types;
 
-/** Assigns numbers to mutable objects, by identity. */
+/**
+ * Assigns the ids (<i>numbers</i>) by which encoded objects refer to each other. Objects are distinguished by identity,
+ * so shared references and cycles survive decoding.
+ */
 public abstract class Numbers {
     /** Returns the number of an object, or 0 if it has none yet. */
     public abstract long find(Object object);

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.encoding.types;
 
-/** The advice on types that cannot be saved, which the build and the runtime give alike. None of it loses data. */
+/**
+ * The advice in error messages about types that cannot be saved, shared by the weaver and the runtime. Following it
+ * never loses data.
+ */
 public final class Remedies {
     /** For a type without a serializer. The sentence continues with how to exclude the field. */
     public static final String UNSUPPORTED =

@@ -21,7 +21,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a class by a former name although no field declares it, as for the implementation of an interface. */
+/**
+ * Finds a renamed class by its {@link FormerNames} if no field has it as its declared type, as with the implementation
+ * of an interface.
+ */
 public final class RenamedClasses {
     /** Marks the classes with former names that the weaver appends to an allowlist. The entry allows nothing. */
     public static final String PREFIX = "~";

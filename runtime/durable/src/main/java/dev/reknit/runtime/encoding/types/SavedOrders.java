@@ -9,8 +9,10 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns if the name of a wrapped lambda, as earlier releases stored it, gives a collection another order. The order of
- * the saved elements alone proves nothing, since merging checkpoints appends the added ones. Not thread-safe.
+ * Warns if a sorted collection is recovered in another order than it was saved in. Earlier releases stored a comparator
+ * such as {@code nullsFirst(lambda)} as a wrapper and the name of the lambda, which may combine to another order once
+ * the code is edited. Elements that are out of order are not enough for a warning, since merging checkpoints appends
+ * the added ones. Not thread-safe.
  */
 public final class SavedOrders {
     private @Nullable Object examined;

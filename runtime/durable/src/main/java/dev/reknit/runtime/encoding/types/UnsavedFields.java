@@ -24,7 +24,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Examines the fields that only one of a stored class and its current version saves. Thread-safe. */
+/**
+ * Finds and reports the fields that differ between a stored class and its current version: those that are no longer
+ * saved, and added ones that recovery leaves unset. Thread-safe.
+ */
 final class UnsavedFields {
     /** The constant with the names of the fields that the constructors of a woven class initialize. */
     private static final String INITIALIZED = "reknit$initialized";

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the outermost comparators that a constructor assigns, with their wrappers. Such a name keeps its meaning when the
- * comparator is edited, unlike the name of a lambda inside a wrapper.
+ * Lets {@link ConstructorValues} save a composed comparator, such as {@code nullsFirst(lambda)}, under one name for the
+ * whole. That name keeps its meaning when the code of the comparator is edited, unlike a name for the lambda inside it.
  *
  * <p>One comparator may serve many objects, whose constructors may use it differently. A name that recovery resolves
  * from the constructed durable object is therefore used only if that object's own constructor has given it. Thread-safe.

@@ -10,7 +10,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history of a collection or array: its recent edits, and an encoded copy to compare it with.
+ * The history of a collection or array: its recent {@linkplain dev.reknit.runtime.encoding edits}, and an encoded copy
+ * to compare it with.
  *
  * <p>The copy is only brought up to date for a comparison. When the edits that the copy lacks are longer than the
  * collection, both the copy and those edits are dropped; writing the whole collection after that at most doubles the

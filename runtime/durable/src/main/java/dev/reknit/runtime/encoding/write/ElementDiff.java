@@ -4,8 +4,8 @@ import dev.reknit.runtime.encoding.stored.ElementBlock;
 import java.util.Arrays;
 
 /**
- * Finds splices that turn one sequence of encoded elements into another, in about linear time. The splices are always
- * correct, but not always the fewest possible.
+ * Finds {@linkplain dev.reknit.runtime.encoding splices} that turn one sequence of encoded elements into another, in
+ * about linear time. The splices are always correct, but not always the fewest possible.
  *
  * <p>The algorithm skips equal elements, and after a difference looks for the nearest <i>anchor</i> that both sequences
  * contain, in windows of growing size. An anchor is a run of elements that is long enough not to match by accident

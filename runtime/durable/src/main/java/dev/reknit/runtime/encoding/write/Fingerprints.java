@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps object numbers to fingerprints of their saved contents. Pages are allocated on demand, and released when they
- * become empty. Not thread-safe.
+ * Maps {@linkplain dev.reknit.runtime.encoding object numbers} to <i>fingerprints</i>, the hashes of the objects' saved
+ * contents. Pages are allocated on demand, and released when they become empty. Not thread-safe.
  */
 public final class Fingerprints {
     private static final int PAGE_BITS = 6;

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Visits each object of a graph once, without entering other durable objects. The caller holds the graph's lock. */
+/**
+ * Visits each object of a {@linkplain dev.reknit.runtime.encoding graph} once, without entering other durable objects.
+ * The caller holds the graph's lock.
+ */
 public final class GraphWalk {
     private final ObjectTable table;
     private final Object root;

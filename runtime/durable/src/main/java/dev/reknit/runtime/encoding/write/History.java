@@ -3,7 +3,8 @@ package dev.reknit.runtime.encoding.write;
 import dev.reknit.runtime.encoding.ObjectTable;
 
 /**
- * The revisions of one object that is saved by its changes. Guarded by the graph's lock.
+ * The numbered versions (<i>revisions</i>) of one large object, which allow a commit to write only its changes instead
+ * of the whole object. Guarded by the graph's lock.
  *
  * <p>Each encoding that finds a change adds a revision, <em>whether or not it is committed</em>; a rollback is just a
  * later change. So the history never branches, and every state that a reader can have is one of its revisions. An

@@ -4,8 +4,9 @@ import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps objects that have no number field to their number and their <i>fingerprint</i>, a hash of their contents at the
- * last comparison. Not thread-safe.
+ * A hash table, keyed by identity, for objects such as arrays that have no field for their
+ * {@linkplain dev.reknit.runtime.encoding number}. It holds that number and a <i>fingerprint</i>, the hash of the
+ * object's contents at the last comparison. Not thread-safe.
  *
  * <p>Objects are stored in insertion order, with a separate index by identity hash. They are held strongly until
  * {@link #weaken} is called: creating weak references takes time, so that is done when no call is waiting.

@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call that is logged as a command, or replayed. For one thread. The instance of an outermost call is reused, so
- * none of its fields is read after its scope has ended and released the lock.
+ * One call that is logged as a {@linkplain dev.reknit.runtime.durable command}, or replayed. Used by one thread. The
+ * instance of an outermost call is reused, so none of its fields is read after its scope has ended and released the
+ * lock.
  */
 public final class CommandCall extends JournalGate.JournaledCall {
     private static final Undo CALL = new CallUndo();

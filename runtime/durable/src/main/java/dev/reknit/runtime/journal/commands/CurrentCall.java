@@ -5,7 +5,7 @@ import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.SameInputs;
 import org.jspecify.annotations.Nullable;
 
-/** The command that a thread is running. Each thread has one instance. */
+/** The {@linkplain dev.reknit.runtime.durable command} that a thread is running. Each thread has one instance. */
 public final class CurrentCall {
     private static final ThreadLocal<CurrentCall> THREADS = Unloading.threadLocal(CurrentCall::new);
 

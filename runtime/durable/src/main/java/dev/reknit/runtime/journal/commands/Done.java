@@ -7,8 +7,8 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The call digest: hashes of the effects of the call that returned last, by which a replay detects divergence. Guarded
- * by the object's lock.
+ * The digest of an object's last call: hashes of its result and its changes. A replay compares them with those in the
+ * call's {@link Entry}, to detect that it has had another effect than the original. Guarded by the object's lock.
  */
 public final class Done {
     private static final int WRITTEN_FROM = Long.SIZE - WrittenHash.BITS;

@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fixed fields before the arguments in the record of a command.
+ * The fixed fields before the arguments in the record of a {@linkplain dev.reknit.runtime.durable command}.
  *
  * @param object the number of the object
  * @param method the number of the method in the object's preceding declaration

@@ -30,8 +30,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays the calls of one object in order, without appending them, and skips the void ones. A replay can be repeated
- * from the same state with the same result, so a crash during it does no harm.
+ * Runs the logged calls of one object again, in order, without logging them again. Skips the
+ * {@linkplain dev.reknit.runtime.durable void} ones. A replay can be repeated from the same state with the same result,
+ * so a crash during it does no harm.
  */
 public final class Replay implements RecordReader {
     private final Journal journal;
