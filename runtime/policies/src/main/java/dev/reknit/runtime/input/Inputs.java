@@ -60,10 +60,10 @@ public final class Inputs {
             return new StreamInput(stream);
         }
         if (argument instanceof InputStream stream && declared == InputStream.class) {
-            return new WatchedStream(stream);
+            return new WatchedStream(stream).position;
         }
         if (argument instanceof Reader reader && declared == Reader.class) {
-            return new WatchedReader(reader);
+            return new WatchedReader(reader).position;
         }
         if (argument instanceof Iterator<?> iterator && declared == Iterator.class) {
             return new WatchedIterator<>(iterator);

@@ -6,9 +6,12 @@ import java.io.IOException;
  * Tracks whether attempts have read from a stream or reader, and resets that source to its mark. Resetting works until
  * an attempt sets its own mark.
  */
-final class Position {
+final class Position implements Input {
     /** The read limit of the mark: how much a stream may have to buffer for another attempt. */
     static final int MAX_KEPT = 128 * 1024;
+
+    /** The stream or reader that attempts receive, which reports their reads here. */
+    private final Object wrapper;
 
     private final Resettable source;
     private boolean marked;
@@ -21,7 +24,8 @@ final class Position {
         void reset() throws IOException;
     }
 
-    Position(Resettable source, boolean marked) {
+    Position(Object wrapper, Resettable source, boolean marked) {
+        this.wrapper = wrapper;
         this.source = source;
         this.marked = marked;
     }
@@ -31,9 +35,11 @@ final class Position {
      *
      * @param read the result of the read; a negative value means the end of the input, and does not count as consuming
      *     input, because the next attempt reaches the same end
+     * @return {@code read}
      */
-    void moved(int read) {
+    int moved(int read) {
         moved |= read >= 0;
+        return read;
     }
 
     /**
@@ -48,8 +54,13 @@ final class Position {
         return marked ? Math.max(limit, MAX_KEPT) : limit;
     }
 
-    /** See {@link Input#rewind}. */
-    boolean rewind() {
+    @Override
+    public Object given() {
+        return wrapper;
+    }
+
+    @Override
+    public boolean rewind() {
         if (moved && !spent) {
             spent = !isReset();
             moved = spent;

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.io.Reader;
 
 /** Notices whether a reader is read. */
-final class WatchedReader extends FilterReader implements Input {
-    private final Position position;
+final class WatchedReader extends FilterReader {
+    final Position position;
 
     WatchedReader(Reader reader) {
         super(reader);
-        this.position = new Position(reader::reset, marks(reader));
+        this.position = new Position(this, reader::reset, marks(reader));
     }
 
     private static boolean marks(Reader reader) {
@@ -26,29 +26,15 @@ final class WatchedReader extends FilterReader implements Input {
     }
 
     @Override
-    public Object given() {
-        return this;
-    }
-
-    @Override
-    public boolean rewind() {
-        return position.rewind();
-    }
-
-    @Override
     public int read() throws IOException {
         position.check();
-        int read = in.read();
-        position.moved(read);
-        return read;
+        return position.moved(in.read());
     }
 
     @Override
     public int read(char[] into, int from, int length) throws IOException {
         position.check();
-        int read = in.read(into, from, length);
-        position.moved(read);
-        return read;
+        return position.moved(in.read(into, from, length));
     }
 
     @Override

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** Notices whether a stream is read. */
-final class WatchedStream extends FilterInputStream implements Input {
-    private final Position position;
+final class WatchedStream extends FilterInputStream {
+    final Position position;
 
     WatchedStream(InputStream stream) {
         super(stream);
@@ -14,33 +14,19 @@ final class WatchedStream extends FilterInputStream implements Input {
         if (marks) {
             stream.mark(Position.MAX_KEPT);
         }
-        this.position = new Position(stream::reset, marks);
-    }
-
-    @Override
-    public Object given() {
-        return this;
-    }
-
-    @Override
-    public boolean rewind() {
-        return position.rewind();
+        this.position = new Position(this, stream::reset, marks);
     }
 
     @Override
     public int read() throws IOException {
         position.check();
-        int read = in.read();
-        position.moved(read);
-        return read;
+        return position.moved(in.read());
     }
 
     @Override
     public int read(byte[] into, int from, int length) throws IOException {
         position.check();
-        int read = in.read(into, from, length);
-        position.moved(read);
-        return read;
+        return position.moved(in.read(into, from, length));
     }
 
     @Override
