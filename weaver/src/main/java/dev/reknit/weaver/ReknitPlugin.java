@@ -6,6 +6,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.rewrite.ChainedVisitor;
 import dev.reknit.weaver.rewrite.ClassRewriter;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.track.HelperRewriter;
@@ -20,17 +21,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import net.bytebuddy.asm.AsmVisitorWrapper;
 import net.bytebuddy.build.BuildLogger;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.description.annotation.AnnotationSource;
-import net.bytebuddy.description.field.FieldDescription;
-import net.bytebuddy.description.field.FieldList;
-import net.bytebuddy.description.method.MethodList;
 import net.bytebuddy.description.type.TypeDescription;
 import net.bytebuddy.dynamic.ClassFileLocator;
 import net.bytebuddy.dynamic.DynamicType;
-import net.bytebuddy.implementation.Implementation;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.pool.TypePool;
@@ -227,27 +223,9 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             boolean isHelper,
             @Nullable Set<String> steps,
             ClassIndex index)
-            implements AsmVisitorWrapper {
+            implements ChainedVisitor {
         @Override
-        public int mergeWriter(int flags) {
-            return flags;
-        }
-
-        @Override
-        public int mergeReader(int flags) {
-            return flags;
-        }
-
-        @Override
-        public ClassVisitor wrap(
-                TypeDescription type,
-                ClassVisitor next,
-                Implementation.Context context,
-                TypePool pool,
-                FieldList<FieldDescription.InDefinedShape> fields,
-                MethodList<?> methods,
-                int writerFlags,
-                int readerFlags) {
+        public ClassVisitor before(ClassVisitor next) {
             ClassVisitor end = steps == null ? next : WorkflowRewriter.before(next, plan.type(), index, steps);
             ClassVisitor last = isHelper ? new HelperRewriter(end) : end;
             if (nest == null && plan.isEmpty()) {

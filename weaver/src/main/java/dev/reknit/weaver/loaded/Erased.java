@@ -1,17 +1,11 @@
 package dev.reknit.weaver.loaded;
 
-import net.bytebuddy.asm.AsmVisitorWrapper;
-import net.bytebuddy.description.field.FieldDescription;
-import net.bytebuddy.description.field.FieldList;
-import net.bytebuddy.description.method.MethodList;
-import net.bytebuddy.description.type.TypeDescription;
-import net.bytebuddy.implementation.Implementation;
+import dev.reknit.weaver.rewrite.ChainedVisitor;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
-import net.bytebuddy.pool.TypePool;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
@@ -69,27 +63,9 @@ final class Erased extends ClassVisitor {
      * Restores the class's generic signature, which was hidden from Byte Buddy. Member signatures pass through
      * unchanged.
      */
-    record Signature(@Nullable String signature) implements AsmVisitorWrapper {
+    record Signature(@Nullable String signature) implements ChainedVisitor {
         @Override
-        public int mergeWriter(int flags) {
-            return flags;
-        }
-
-        @Override
-        public int mergeReader(int flags) {
-            return flags;
-        }
-
-        @Override
-        public ClassVisitor wrap(
-                TypeDescription type,
-                ClassVisitor next,
-                Implementation.Context context,
-                TypePool pool,
-                FieldList<FieldDescription.InDefinedShape> fields,
-                MethodList<?> methods,
-                int writerFlags,
-                int readerFlags) {
+        public ClassVisitor before(ClassVisitor next) {
             return new ClassVisitor(OpenedClassReader.ASM_API, next) {
                 @Override
                 public void visit(
