@@ -5,14 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A class file, unparsed: answers a few questions by walking through its constant pool (The Java Virtual Machine
- * Specification, sections 4.1 and 4.4). Malformed input never causes an exception. Not thread-safe.
+ * Specification, sections 4.1 and 4.4). Used to scan many classes quickly for the few that are relevant.
+ * Malformed input never causes an exception. Not thread-safe.
  */
 public final class RawClassFile {
     private static final int POOL = 10;
@@ -20,6 +25,11 @@ public final class RawClassFile {
     private static final int LONG = 5;
     private static final int DOUBLE = 6;
     private static final int CLASS = 7;
+    private static final int STRING = 8;
+    private static final int FIELD = 9;
+    private static final int METHOD = 10;
+    private static final int INTERFACE_METHOD = 11;
+    private static final int NAME_AND_TYPE = 12;
     private static final int DYNAMIC = 18;
     private static final int UNKNOWN = -1;
 
@@ -99,6 +109,12 @@ public final class RawClassFile {
         this.entries = bytes.length < POOL ? 0 : unsignedShort(8);
     }
 
+    /** Scans the pool of a class file; empty if the bytes are not a class file or are truncated. */
+    public static Optional<RawClassFile> of(byte[] bytes) {
+        RawClassFile raw = new RawClassFile(bytes);
+        return raw.hasHeader() ? Optional.of(raw) : Optional.empty();
+    }
+
     /** Returns the class file itself, not a copy. */
     public byte[] bytes() {
         return bytes;
@@ -152,46 +168,12 @@ public final class RawClassFile {
     }
 
     /**
-     * Returns the internal names of the types from which the class may inherit annotations: its superclass, its
-     * interfaces, the interfaces of its lambdas, and the possibly composed annotations on the class and its methods.
-     * Types of the platform and of {@linkplain #isForeign frameworks} are omitted. Empty if the bytes are not a class
-     * file.
-     */
-    public Set<String> kin() {
-        Set<String> names = new LinkedHashSet<>();
-        try {
-            if (positions == null) {
-                scan("\0");
-            }
-            int[] pool = positions;
-            if (pool == null || end == UNKNOWN) {
-                return names;
-            }
-            add(className(unsignedShort(end + 4), pool), names);
-            int interfaces = unsignedShort(end + 6);
-            int at = end + 8;
-            for (int i = 0; i < interfaces; i++, at += 2) {
-                add(className(unsignedShort(at), pool), names);
-            }
-            if (hasDynamic) {
-                addLambdas(pool, names);
-            }
-            if (visible + invisible > 0) {
-                at = members(at, null, pool);
-                at = members(at, names, pool);
-                int unused = attributes(at, names, pool);
-            }
-        } catch (ArrayIndexOutOfBoundsException damaged) {
-            // The class file is damaged; return the names found so far.
-        }
-        return names;
-    }
-
-    /**
      * Like {@link #hasTextBeginning(String)}, but also caches the data that the other queries of this class need, so
      * that the pool is scanned only once. Returns false for a truncated file.
+     *
+     * @param beginning null to scan the whole pool
      */
-    public boolean scan(String beginning) {
+    public boolean scan(@Nullable String beginning) {
         int[] found = new int[entries];
         int at = POOL;
         for (int entry = 1; entry < entries && at + 3 <= bytes.length; entry++) {
@@ -199,7 +181,7 @@ public final class RawClassFile {
             int tag = bytes[at];
             if (tag == TEXT) {
                 int length = unsignedShort(at + 1);
-                if (length >= beginning.length() && matches(at + 3, beginning)) {
+                if (beginning != null && length >= beginning.length() && matches(at + 3, beginning)) {
                     return true;
                 }
                 if (length == VISIBLE.length() && matches(at + 3, VISIBLE)) {
@@ -223,8 +205,175 @@ public final class RawClassFile {
             entry += furtherEntries(tag);
         }
         positions = found;
-        end = entries == 0 ? UNKNOWN : at;
+        end = at;
         return false;
+    }
+
+    private int size(int tag, int at) {
+        return switch (tag) {
+            case TEXT -> 3 + unsignedShort(at + 1);
+            case LONG, DOUBLE -> 9;
+            case 3, 4, 9, 10, 11, 12, 17, 18 -> 5;
+            case 15 -> 4;
+            case CLASS, 8, 16, 19, 20 -> 3;
+            default -> UNKNOWN;
+        };
+    }
+
+    /** Returns the number of extra pool entries that a constant occupies: 1 for a long or double, otherwise 0. */
+    private static int furtherEntries(int tag) {
+        return tag == LONG || tag == DOUBLE ? 1 : 0;
+    }
+
+    // ---- names and references
+
+    /** Whether the pool and the names that follow it are complete. Scans the pool if necessary. */
+    private boolean hasHeader() {
+        if (positions == null) {
+            scan(null);
+        }
+        return end != UNKNOWN && end + 8 <= bytes.length;
+    }
+
+    /** The internal name of the class; null if it cannot be read. */
+    public @Nullable String name() {
+        return hasHeader() ? className(unsignedShort(end + 2)) : null;
+    }
+
+    /** The internal name of the superclass; null if there is none or it cannot be read. */
+    public @Nullable String superName() {
+        return hasHeader() ? className(unsignedShort(end + 4)) : null;
+    }
+
+    /** Returns the internal names of the direct interfaces of the class, omitting names that cannot be read. */
+    public List<String> interfaces() {
+        List<String> names = new ArrayList<>();
+        int count = hasHeader() ? unsignedShort(end + 6) : 0;
+        for (int i = 0; i < count && end + 10 + 2 * i <= bytes.length; i++) {
+            String name = className(unsignedShort(end + 8 + 2 * i));
+            if (name != null) {
+                names.add(name);
+            }
+        }
+        return names;
+    }
+
+    /** Returns the field references, except those whose owner is an array or unreadable. */
+    public List<MemberReference> fields() {
+        return references(FIELD);
+    }
+
+    /**
+     * Returns the references to methods of classes (not interfaces), except those whose owner is an array or
+     * unreadable, as in {@link #fields}.
+     */
+    public List<MemberReference> methods() {
+        return references(METHOD);
+    }
+
+    /** Like {@link #methods}, for the methods of interfaces. */
+    public List<MemberReference> interfaceMethods() {
+        return references(INTERFACE_METHOD);
+    }
+
+    private List<MemberReference> references(int tag) {
+        List<MemberReference> members = new ArrayList<>();
+        for (int i = 1; i < entries; i++) {
+            int at = at(i, tag);
+            String owner = at == 0 ? null : className(unsignedShort(at + 1));
+            int named = at == 0 ? 0 : at(unsignedShort(at + 3), NAME_AND_TYPE);
+            String name = named == 0 ? null : textEntry(unsignedShort(named + 1));
+            String descriptor = named == 0 ? null : textEntry(unsignedShort(named + 3));
+            if (owner != null && !owner.startsWith("[") && name != null && descriptor != null) {
+                members.add(new MemberReference(owner, name, descriptor));
+            }
+        }
+        return members;
+    }
+
+    /** Returns the string constants. */
+    public List<String> strings() {
+        List<String> strings = new ArrayList<>();
+        for (int i = 1; i < entries; i++) {
+            int at = at(i, STRING);
+            String text = at == 0 ? null : textEntry(unsignedShort(at + 1));
+            if (text != null) {
+                strings.add(text);
+            }
+        }
+        return strings;
+    }
+
+    /**
+     * Whether any UTF-8 entry of the pool ends with the given bytes.
+     *
+     * @param wanted the suffix, in ASCII
+     */
+    public boolean hasTextEnding(byte[] wanted) {
+        for (int i = 1; i < entries; i++) {
+            int at = at(i, TEXT);
+            if (at != 0 && unsignedShort(at + 1) >= wanted.length) {
+                int to = at + 3 + unsignedShort(at + 1);
+                if (Arrays.equals(bytes, to - wanted.length, to, wanted, 0, wanted.length)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private @Nullable String className(int entry) {
+        int at = at(entry, CLASS);
+        return at == 0 ? null : textEntry(unsignedShort(at + 1));
+    }
+
+    private @Nullable String textEntry(int entry) {
+        int at = at(entry, TEXT);
+        return at == 0 ? null : new String(bytes, at + 3, unsignedShort(at + 1), UTF_8);
+    }
+
+    /** Returns the offset of an entry; 0 if it does not exist or has another tag. */
+    private int at(int entry, int tag) {
+        int at = entry < entries && hasHeader() ? Objects.requireNonNull(positions)[entry] : 0;
+        return at != 0 && bytes[at] == tag ? at : 0;
+    }
+
+    // ---- sources of inherited annotations
+
+    /**
+     * Returns the internal names of the types from which the class may inherit annotations: its superclass, its
+     * interfaces, the interfaces of its lambdas, and the possibly composed annotations on the class and its methods.
+     * Types of the platform and of {@linkplain #isForeign frameworks} are omitted. Empty if the bytes are not a class
+     * file.
+     */
+    public Set<String> kin() {
+        Set<String> names = new LinkedHashSet<>();
+        try {
+            if (positions == null) {
+                scan("\0");
+            }
+            int[] pool = positions;
+            if (pool == null) {
+                return names;
+            }
+            add(kinName(unsignedShort(end + 4), pool), names);
+            int interfaces = unsignedShort(end + 6);
+            int at = end + 8;
+            for (int i = 0; i < interfaces; i++, at += 2) {
+                add(kinName(unsignedShort(at), pool), names);
+            }
+            if (hasDynamic) {
+                addLambdas(pool, names);
+            }
+            if (visible + invisible > 0) {
+                at = members(at, null, pool);
+                at = members(at, names, pool);
+                int unused = attributes(at, names, pool);
+            }
+        } catch (ArrayIndexOutOfBoundsException damaged) {
+            // The class file is damaged; return the names found so far.
+        }
+        return names;
     }
 
     /** Adds the result types of {@code invokedynamic} instructions, which are mostly the interfaces of lambdas. */
@@ -249,7 +398,7 @@ public final class RawClassFile {
         return text.indexOf('\uFFFD') < 0 ? text : null;
     }
 
-    private @Nullable String className(int entry, int[] pool) {
+    private @Nullable String kinName(int entry, int[] pool) {
         int at = pool[entry];
         int name = at == 0 || bytes[at] != CLASS ? 0 : pool[unsignedShort(at + 1)];
         return name == 0 || bytes[name] != TEXT || isForeign(name + 3) ? null : text(name + 1);
@@ -319,22 +468,6 @@ public final class RawClassFile {
             }
             default -> at + 3;
         };
-    }
-
-    private int size(int tag, int at) {
-        return switch (tag) {
-            case TEXT -> 3 + unsignedShort(at + 1);
-            case LONG, DOUBLE -> 9;
-            case 3, 4, 9, 10, 11, 12, 17, 18 -> 5;
-            case 15 -> 4;
-            case CLASS, 8, 16, 19, 20 -> 3;
-            default -> UNKNOWN;
-        };
-    }
-
-    /** Returns the number of extra pool entries that a constant occupies: 1 for a long or double, otherwise 0. */
-    private static int furtherEntries(int tag) {
-        return tag == LONG || tag == DOUBLE ? 1 : 0;
     }
 
     private @Nullable String text(int at) {

@@ -2,8 +2,8 @@ package dev.reknit.weaver.rules;
 
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.select.Rules;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class BoundRules implements Rules {
 
     /** Returns, for each rule, whether it may select a method of the class; null if no rule may. */
     private boolean @Nullable [] candidates(byte[] classFile, ClassIndex.ClassFiles near) {
-        ConstantPool pool = ConstantPool.of(classFile).orElse(null);
+        RawClassFile pool = RawClassFile.of(classFile).orElse(null);
         String name = pool == null ? null : pool.name();
         if (pool == null || name == null) {
             return null;

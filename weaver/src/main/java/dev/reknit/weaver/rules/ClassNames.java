@@ -1,13 +1,13 @@
 package dev.reknit.weaver.rules;
 
 import dev.reknit.weaver.model.ClassIndex;
-import dev.reknit.weaver.model.ConstantPool;
+import dev.reknit.weaver.model.RawClassFile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The names of a candidate class and its supertypes, computed lazily for the name tests. Not thread-safe. */
 final class ClassNames {
-    private final ConstantPool pool;
+    private final RawClassFile pool;
     private final String name;
     private final Supertypes known;
     private final ClassIndex.ClassFiles near;
@@ -20,7 +20,7 @@ final class ClassNames {
      * @param name the internal name of the class
      * @param near where class files of supertypes are looked for first
      */
-    ClassNames(ConstantPool pool, String name, Supertypes known, ClassIndex.ClassFiles near) {
+    ClassNames(RawClassFile pool, String name, Supertypes known, ClassIndex.ClassFiles near) {
         this.pool = pool;
         this.name = name;
         this.known = known;

@@ -2,7 +2,6 @@ package dev.reknit.weaver.rules;
 
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassIndex.ClassFiles;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,13 +49,13 @@ final class Supertypes {
      *
      * @param near where class files are looked for first
      */
-    List<TypeName> of(ConstantPool pool, ClassFiles near) {
+    List<TypeName> of(RawClassFile pool, ClassFiles near) {
         Map<String, TypeName> names = new LinkedHashMap<>();
         add(pool, names, 0, near);
         return List.copyOf(names.values());
     }
 
-    private void add(ConstantPool pool, Map<String, TypeName> to, int depth, ClassFiles near) {
+    private void add(RawClassFile pool, Map<String, TypeName> to, int depth, ClassFiles near) {
         addWithAbove(pool.superName(), to, depth, near);
         for (String each : pool.interfaces()) {
             addWithAbove(each, to, depth, near);
@@ -98,7 +97,7 @@ final class Supertypes {
         if ((platform && !ofPlatformToo) || depth > 500) { // such a depth means a cycle, which is reported elsewhere
             return new Known(above, passedOn);
         }
-        Optional<ConstantPool> pool = pool(name, near);
+        Optional<RawClassFile> pool = pool(name, near);
         if (pool.isPresent()) {
             add(pool.get(), above, depth + 1, near);
         }
@@ -110,7 +109,7 @@ final class Supertypes {
         return new Known(above, passedOn);
     }
 
-    private Optional<ConstantPool> pool(String name, ClassFiles near) {
+    private Optional<RawClassFile> pool(String name, ClassFiles near) {
         byte[] classFile;
         try {
             classFile = near.read(name);
@@ -118,6 +117,6 @@ final class Supertypes {
         } catch (RuntimeException | LinkageError unreadable) {
             return Optional.empty();
         }
-        return classFile == null ? Optional.empty() : ConstantPool.of(classFile);
+        return classFile == null ? Optional.empty() : RawClassFile.of(classFile);
     }
 }

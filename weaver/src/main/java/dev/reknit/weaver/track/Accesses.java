@@ -3,7 +3,6 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MemberReference;
 import dev.reknit.weaver.model.RawClassFile;
@@ -37,7 +36,7 @@ final class Accesses {
     }
 
     /** Adds a class of the build, whether or not it will be woven. */
-    void add(String name, ConstantPool pool, byte[] classFile) {
+    void add(String name, RawClassFile pool, byte[] classFile) {
         named.computeIfAbsent(name, none -> new ArrayList<>()).addAll(named(pool));
         if (FieldChoice.usesHandles(classFile)) {
             byHandles.addAll(pool.strings());
@@ -154,7 +153,7 @@ final class Accesses {
         if (known) {
             return byAccessor.getOrDefault(name, Map.of());
         }
-        ConstantPool pool = ConstantPool.of(classFile).orElse(null);
+        RawClassFile pool = RawClassFile.of(classFile).orElse(null);
         if (pool == null) {
             return Map.of();
         }
@@ -167,7 +166,7 @@ final class Accesses {
                 : new FieldUses(index, others).in(classFile).found();
     }
 
-    private static List<MemberReference> named(ConstantPool pool) {
+    private static List<MemberReference> named(RawClassFile pool) {
         List<MemberReference> named = new ArrayList<>(pool.fields());
         named.removeIf(each -> RawClassFile.isPlatform(each.owner()));
         return named;

@@ -9,7 +9,6 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MemberReference;
 import dev.reknit.weaver.model.MethodModel;
@@ -87,7 +86,7 @@ final class Helpers {
     boolean offer(byte[] classFile) {
         String name = origins.isEmpty() || !readsInputs(classFile)
                 ? null
-                : ConstantPool.of(classFile).map(ConstantPool::name).orElse(null);
+                : RawClassFile.of(classFile).map(RawClassFile::name).orElse(null);
         return name != null
                 && scope.covers(name)
                 && isCovered(name)
@@ -103,7 +102,7 @@ final class Helpers {
     /** Returns whether a class reads the time or random values. */
     static boolean readsInputs(byte[] classFile) {
         for (MemberReference each :
-                ConstantPool.of(classFile).map(ConstantPool::methods).orElse(List.of())) {
+                RawClassFile.of(classFile).map(RawClassFile::methods).orElse(List.of())) {
             Use call = new Use(false, each.owner(), each.name(), each.descriptor());
             if (RecordedCalls.replaces(call) && !RecordedCalls.isOfRegion(call)) {
                 return true;

@@ -6,10 +6,10 @@ import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MemberReference;
+import dev.reknit.weaver.model.RawClassFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ final class OutsideFieldAccess {
     }
 
     /** Adds a class of the build. */
-    void add(String name, ConstantPool pool, byte[] classFile) {
+    void add(String name, RawClassFile pool, byte[] classFile) {
         if (scope.isClosed()) {
             accesses.add(name, pool, classFile);
         }
@@ -73,7 +73,7 @@ final class OutsideFieldAccess {
         if (accesses.isEmpty()) {
             return false;
         }
-        String name = ConstantPool.of(classFile).map(ConstantPool::name).orElse(null);
+        String name = RawClassFile.of(classFile).map(RawClassFile::name).orElse(null);
         return name != null && mayConcern(name);
     }
 

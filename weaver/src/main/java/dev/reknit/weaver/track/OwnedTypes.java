@@ -3,7 +3,6 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -91,7 +90,7 @@ final class OwnedTypes {
         if (watched.isEmpty()) {
             return false;
         }
-        ConstantPool pool = ConstantPool.of(classFile).orElse(null);
+        RawClassFile pool = RawClassFile.of(classFile).orElse(null);
         String name = pool == null ? null : pool.name();
         if (pool == null || name == null) {
             return false;
@@ -137,13 +136,13 @@ final class OwnedTypes {
             byte[] classFile = bytes == null ? index.read(name) : bytes;
             return classFile == null
                     ? List.of()
-                    : ConstantPool.of(classFile).map(OwnedTypes::supertypes).orElse(List.of());
+                    : RawClassFile.of(classFile).map(OwnedTypes::supertypes).orElse(List.of());
         } catch (RuntimeException | LinkageError unreadable) {
             return List.of();
         }
     }
 
-    static List<String> supertypes(ConstantPool pool) {
+    static List<String> supertypes(RawClassFile pool) {
         List<String> names = new ArrayList<>(pool.interfaces());
         String superName = pool.superName();
         if (superName != null) {

@@ -7,7 +7,6 @@ import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.track.NestMembers.Member;
@@ -53,8 +52,8 @@ final class Saving {
     /** Lets recovery find a class by its former names, if it has any, although no field may declare the class. */
     void addIfRenamed(byte[] classFile) {
         if (new RawClassFile(classFile).hasTextBeginning(Names.FORMER_NAMES)) {
-            ConstantPool.of(classFile)
-                    .map(ConstantPool::name)
+            RawClassFile.of(classFile)
+                    .map(RawClassFile::name)
                     .flatMap(index::find)
                     .filter(each -> each.annotation(Names.FORMER_NAMES).isPresent())
                     .ifPresent(each -> renamed.add(each.binaryName()));

@@ -4,8 +4,8 @@ import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,8 +46,8 @@ public final class Survey {
 
     /** Adds a class, and returns whether it is checkpointed. An unreadable class is skipped. */
     public boolean add(byte[] classFile) {
-        Optional<ConstantPool> pool = ConstantPool.of(classFile);
-        String name = pool.map(ConstantPool::name).orElse(null);
+        Optional<RawClassFile> pool = RawClassFile.of(classFile);
+        String name = pool.map(RawClassFile::name).orElse(null);
         if (name == null) {
             return false;
         }
@@ -80,7 +80,7 @@ public final class Survey {
 
     /** Adds a class that will not be woven, but may write fields of classes that will. */
     public void addExcluded(byte[] classFile) {
-        ConstantPool.of(classFile).ifPresent(pool -> {
+        RawClassFile.of(classFile).ifPresent(pool -> {
             String name = pool.name();
             if (name != null) {
                 neighbours.add(name, pool, classFile);

@@ -3,7 +3,6 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MemberReference;
 import dev.reknit.weaver.model.MethodModel;
@@ -58,9 +57,9 @@ final class WorkflowClasses {
 
     /** Returns whether a class may need the rewriter. Returns quickly if there are no workflows. */
     boolean mayConcern(RawClassFile raw) {
-        ConstantPool pool = applications.isEmpty() && !(raw.mayBeRecord() && raw.hasTextBeginning("copyOf"))
+        RawClassFile pool = applications.isEmpty() && !(raw.mayBeRecord() && raw.hasTextBeginning("copyOf"))
                 ? null
-                : ConstantPool.of(raw.bytes()).orElse(null);
+                : RawClassFile.of(raw.bytes()).orElse(null);
         String name = pool == null ? null : pool.name();
         if (pool == null || name == null) {
             return false;
@@ -83,7 +82,7 @@ final class WorkflowClasses {
         return false;
     }
 
-    private static boolean copiesTable(ConstantPool pool) {
+    private static boolean copiesTable(RawClassFile pool) {
         if (WorkflowRewriter.RECORD.equals(pool.superName())) {
             for (MemberReference each : pool.interfaceMethods()) {
                 if (WorkflowRewriter.isCopy(each.owner(), each.name())) {
@@ -94,7 +93,7 @@ final class WorkflowClasses {
         return false;
     }
 
-    private boolean callsStep(ConstantPool pool) {
+    private boolean callsStep(RawClassFile pool) {
         return !steps.isEmpty()
                 && Stream.concat(pool.methods().stream(), pool.interfaceMethods().stream())
                         .anyMatch(each -> steps.contains(each.name() + each.descriptor()));
