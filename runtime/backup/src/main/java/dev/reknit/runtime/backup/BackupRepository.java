@@ -24,8 +24,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,7 +33,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -659,27 +656,7 @@ public final class BackupRepository implements AutoCloseable {
      * @return the damage found; empty if there was none
      */
     public List<String> repair() {
-        return attempt("repair them", () -> {
-            storage.recover();
-            storage.discardIndex();
-            List<String> damage = new ArrayList<>();
-            Map<String, BackupVerification> byKey = verify(storage.catalog(), damage, progress -> {});
-            Set<Long> packs = new TreeSet<>(storage.index().damage().keySet());
-            Set<ChunkId> intact = new HashSet<>();
-            byKey.values().forEach(each -> {
-                packs.addAll(each.packs());
-                intact.addAll(each.whole());
-            });
-            for (String key : storage.index().keys()) {
-                storage.collector(key).rescue(packs, intact);
-            }
-            for (long each : packs) {
-                folder.rename(BackupFile.PACK.name(each), BackupFile.PACK.name(each) + ".damaged");
-            }
-            folder.sync();
-            storage.discardIndex();
-            return damage;
-        });
+        return attempt("repair them", () -> new RepositoryDamage(folder, storage).repair());
     }
 
     /**
@@ -723,41 +700,7 @@ public final class BackupRepository implements AutoCloseable {
 
     /** Verifies like {@link #verify()}, and reports its progress. */
     public List<String> verify(Consumer<BackupProgress> progress) {
-        return attempt("verify them", () -> {
-            while (true) {
-                storage.discardIndex();
-                List<String> damage = new ArrayList<>();
-                Catalog catalog = storage.catalog();
-                verify(catalog, damage, progress);
-                damage.addAll(new StoreKeys(storage).missing(catalog));
-                // Chunks do not count as missing if another process has deleted their backup in the meantime.
-                if (damage.isEmpty()
-                        || BackupFile.BACKUP
-                                .in(folder)
-                                .containsAll(catalog.all().stream()
-                                        .map(Manifest::number)
-                                        .toList())) {
-                    return damage;
-                }
-            }
-        });
-    }
-
-    private Map<String, BackupVerification> verify(
-            Catalog catalog, List<String> damage, Consumer<BackupProgress> progress) throws IOException {
-        damage.addAll(catalog.unreadable().values());
-        damage.addAll(storage.index().damage().values());
-        Map<String, BackupVerification> byKey = new HashMap<>();
-        for (var each : catalog.all().stream()
-                .collect(Collectors.groupingBy(Manifest::key))
-                .entrySet()) {
-            try (ChunkReader reader = storage.reader(each.getKey())) {
-                BackupVerification verification = new BackupVerification(reader, damage);
-                verification.run(each.getValue(), progress);
-                byKey.put(each.getKey(), verification);
-            }
-        }
-        return byKey;
+        return attempt("verify them", () -> new RepositoryDamage(folder, storage).verify(progress));
     }
 
     /**
@@ -766,18 +709,7 @@ public final class BackupRepository implements AutoCloseable {
      * @hidden Internal; not part of the API.
      */
     public SortedMap<Long, String> broken() {
-        return attempt("check them", () -> {
-            Catalog catalog = storage.catalog();
-            SortedMap<Long, String> broken = new TreeMap<>(catalog.damaged());
-            for (Manifest each : catalog.all()) {
-                try (ChunkReader reader = storage.reader(each.key())) {
-                    each.pieces(reader).forEach(reader::checkIsThere);
-                } catch (StoreException e) {
-                    broken.put(each.number(), "" + e.getMessage());
-                }
-            }
-            return broken;
-        });
+        return attempt("check them", () -> new RepositoryDamage(folder, storage).broken());
     }
 
     @Override
