@@ -263,7 +263,7 @@ final class ClusterStore implements ReplicatedStore {
     }
 
     private boolean maintainObjects() {
-        state.forgetCollected();
+        state.instances().forgetCollected();
         if (node.leader() != null && state.isFormed(settings)) {
             comparison.step();
             objects.importRecovered();

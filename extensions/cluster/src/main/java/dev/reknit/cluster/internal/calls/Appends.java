@@ -101,7 +101,7 @@ public final class Appends {
     }
 
     private boolean isWorkingOn(Command.Call call) {
-        LiveReplica instance = state.live(call.object());
+        LiveReplica instance = state.instances().get(call.object());
         return instance != null && instance.isAdvancing();
     }
 

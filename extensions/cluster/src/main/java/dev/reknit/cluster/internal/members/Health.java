@@ -59,7 +59,7 @@ public final class Health {
                 blocksCommits ? applied + 1 : Math.max(furthest, node.committed()),
                 led ? furthest : Progress.UNKNOWN,
                 System.nanoTime());
-        hangingCall = state.hangingCall(tolerance.toNanos());
+        hangingCall = state.instances().hangingCall(tolerance.toNanos());
         if (hangingCall != Decisions.NONE) {
             monitor.reportProblem(ClusterCode.CLUSTER_MEMBER_STALLED.with(hangingCall - 1));
             return;

@@ -57,7 +57,7 @@ public final class ClusterObjects {
         this.compaction = compaction;
         this.outcomes = outcomes;
         this.monitor = monitor;
-        state.standIns(settings.standIns());
+        state.instances().standIns(settings.standIns());
     }
 
     public void join(Replica replica) {
@@ -138,14 +138,14 @@ public final class ClusterObjects {
     }
 
     private void used(Replica replica) {
-        LiveReplica live = state.live(replica.member());
+        LiveReplica live = state.instances().get(replica.member());
         if (live != null && live.get() == replica) {
             live.used(reads.seen());
         }
     }
 
     private LiveReplica live(Replica replica, String method) {
-        LiveReplica live = state.live(replica.member());
+        LiveReplica live = state.instances().get(replica.member());
         if (live == null || live.get() != replica) {
             throw new IllegalStateException(
                     method + " was not called: " + replica + " was removed or released; construct another object");
@@ -241,7 +241,9 @@ public final class ClusterObjects {
         LiveReplica live = live(replica, method);
         byte[] @Nullable [] initial = {live.initialIfHeld(replica)};
         if (initial[0] == null) {
-            byte[] successor = live.mayBeLoaded() && state.outlivesRemoval(replica) ? successor(replica, method) : null;
+            byte[] successor = live.mayBeLoaded() && state.instances().outlivesRemoval(replica)
+                    ? successor(replica, method)
+                    : null;
             replica.exclusively(() -> state.ifAbsent(object, () -> initial[0] = live.reset(replica, successor)));
         }
         return initial[0];

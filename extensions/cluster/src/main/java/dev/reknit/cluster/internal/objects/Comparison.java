@@ -181,7 +181,7 @@ public final class Comparison {
     }
 
     private void begin(ReplicatedState.Sample sample) {
-        state.awaitBacklogs(TimeUnit.SECONDS.toNanos(1));
+        state.instances().awaitBacklogs(TimeUnit.SECONDS.toNanos(1));
         ranked = sample.protocol() >= Protocol.REMOVAL;
         lastCalls.clear();
         known.clear();

@@ -189,7 +189,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
         long deadline = System.nanoTime() + timeout;
         for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
             ObjectState object = state.find(key);
-            LiveReplica live = state.live(key);
+            LiveReplica live = state.instances().get(key);
             if (object == null || live == null) {
                 return;
             }

@@ -60,7 +60,7 @@ public final class Snapshots {
     /** Writes a snapshot of all applied entries. */
     public void write() throws IOException {
         compaction.compactAll();
-        state.awaitBacklogs(BRIEF_NANOS);
+        state.instances().awaitBacklogs(BRIEF_NANOS);
         if (index() == node.machine().applied().getIndex() && (node.machine().isSaveDue() || state.isSnapshotDue())) {
             // Append an empty entry, because Ratis writes only one snapshot per index.
             reads.await(calls.append(Command.nothing(), "A snapshot"), "A snapshot");

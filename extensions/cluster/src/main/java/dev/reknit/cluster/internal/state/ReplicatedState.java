@@ -73,8 +73,7 @@ public final class ReplicatedState {
     /** The objects that are still in a member's former store, each with the name of that member. */
     private final Map<Member, String> reserved = new ConcurrentHashMap<>();
 
-    /** The application's instances, including those of objects that do not exist. */
-    private final Map<Member, LiveReplica> live = new ConcurrentHashMap<>();
+    private final LiveReplicas instances = new LiveReplicas(this);
 
     /** The objects that were called since the last snapshot, or have calls in it. */
     private final Set<ObjectState> changed = new LinkedHashSet<>();
@@ -92,7 +91,6 @@ public final class ReplicatedState {
     private volatile long erasedAt;
     private final AtomicInteger generation = new AtomicInteger();
     private boolean snapshotHasCalls;
-    private volatile boolean standIns = true;
     private volatile Runnable beforeSnapshot = () -> {};
 
     /** The names of all current and former voting members. */
@@ -262,7 +260,7 @@ public final class ReplicatedState {
         if (object.hasCalls()) {
             changed.add(object);
         }
-        LiveReplica instance = live.get(object.object());
+        LiveReplica instance = instances.get(object.object());
         if (instance != null) {
             object.attach(instance);
         }
@@ -282,14 +280,7 @@ public final class ReplicatedState {
                 changed.remove(removed);
                 removed.retire();
             }
-            LiveReplica instance = live.get(each);
-            Replica replica = replica(each);
-            if (instance != null && replica != null) {
-                instance.submit(any -> instance.unpin());
-                if (instance.wasUsedBefore(index) && !outlivesRemoval(replica)) {
-                    close(replica);
-                }
-            }
+            instances.removed(each, index);
         }
         if (remove.erase()) {
             foundings.clear();
@@ -410,14 +401,6 @@ public final class ReplicatedState {
         return objects.get(object);
     }
 
-    /** Returns a call that a proposal has been executing for longer than a limit, or {@link Decisions#NONE}. */
-    public long hangingCall(long limitNanos) {
-        return live.values().stream()
-                .mapToLong(each -> each.hangingCall(limitNanos))
-                .min()
-                .orElse(Decisions.NONE);
-    }
-
     /** Returns why objects have stopped here. {@code gapNanos} is the time allowed for copying a state. */
     public List<String> problems(long gapNanos) {
         List<String> all = new ArrayList<>();
@@ -524,76 +507,24 @@ public final class ReplicatedState {
 
     // ---- the application's instances
 
-    @Nullable
-    public LiveReplica live(Member object) {
-        return live.get(object);
+    public LiveReplicas instances() {
+        return instances;
     }
 
-    @Nullable
-    public Replica replica(Member object) {
-        LiveReplica instance = live.get(object);
-        return instance == null ? null : instance.get();
+    public @Nullable Replica replica(Member object) {
+        return instances.replica(object);
     }
 
-    /**
-     * Registers an instance that the application has constructed.
-     *
-     * @throws IllegalStateException if there is one already
-     */
     public synchronized void join(Replica replica) {
-        if (replica(replica.member()) != null) {
-            throw new IllegalStateException("There is an object " + replica + " in this program already. Only one may"
-                    + " be alive: obtain it with Checkpoints.get, or call Checkpoints.release with the other");
-        }
-        LiveReplica instance = new LiveReplica(replica, this);
-        live.put(replica.member(), instance);
-        with(find(replica.member()), each -> each.attach(instance));
+        instances.join(replica);
     }
 
-    /** Saves and unregisters an instance, whose lock the caller holds. */
     public synchronized void leave(Replica replica) {
-        LiveReplica instance = live.get(replica.member());
-        if (instance != null && instance.get() == replica) {
-            instance.drain(replica);
-            with(find(replica.member()), ObjectState::detach);
-            live.remove(replica.member());
-        }
+        instances.leave(replica);
     }
 
-    public void standIns(boolean allowed) {
-        standIns = allowed;
-    }
-
-    /** Returns whether an instance stays usable after its object is removed, using a stand-in's initial state. */
-    public boolean outlivesRemoval(Replica replica) {
-        return standIns && replica.outlivesRemoval();
-    }
-
-    /** Ends the instance of a removed object, unless the object exists again. */
     public synchronized void close(Replica replica) {
-        if (replica(replica.member()) == replica && find(replica.member()) == null) {
-            live.remove(replica.member());
-            replica.removed();
-        }
-    }
-
-    /** Forgets the instances that were garbage-collected. */
-    public void forgetCollected() {
-        live.forEach((object, instance) -> {
-            if (instance.get() == null) {
-                synchronized (this) {
-                    if (live.remove(object, instance)) {
-                        with(find(object), ObjectState::detach);
-                    }
-                }
-            }
-        });
-    }
-
-    /** Waits a limited time for the tasks that are queued behind readers. */
-    public void awaitBacklogs(long nanos) {
-        long deadline = System.nanoTime() + nanos;
-        live.values().forEach(each -> each.awaitBacklog(deadline - System.nanoTime()));
+        instances.close(replica);
     }
 
     // ---- snapshots
@@ -722,7 +653,7 @@ public final class ReplicatedState {
         Collection<ObjectState> before = objects.values();
         changed.clear();
         keys.clear();
-        live.values().forEach(LiveReplica::unpin);
+        instances.unpinAll();
         read.values().forEach(this::begin);
         objects = read;
         snapshotHasCalls = !changed.isEmpty();
