@@ -2,11 +2,11 @@ package dev.reknit.jdbc.shared;
 
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
-import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
+import dev.reknit.jdbc.shared.RowWrites.Entry;
+import dev.reknit.jdbc.shared.RowWrites.Outcome;
 import dev.reknit.jdbc.sql.Batch;
 import dev.reknit.jdbc.sql.Dialect;
-import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.durable.shared.VersionedStore;
@@ -19,14 +19,11 @@ import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,19 +43,13 @@ final class RowTransaction implements VersionedStore.Transaction {
     /** The SQL state with which PostgreSQL reports that it ended an idle transaction before it read the commit. */
     private static final String ENDED_WHILE_IDLE = "25P03";
 
-    private static final String SELECT_VERSION = "select id, version, since from reknit_object where id = ?";
-
-    private static final String SET_VERSION = "update reknit_object set version = ?, since = ?, outbox = ";
-    private static final String IF_UNCHANGED = " where id = ? and version = ? and since = ?";
-    private static final String UPDATE = SET_VERSION + "outbox" + IF_UNCHANGED;
-    private static final String UPDATE_UNLISTED = SET_VERSION + "false" + IF_UNCHANGED;
-
     private static final String LOST_LOCKS = "the transaction has lost its row locks, as by a rollback to a savepoint,"
             + " and another call has changed an object. Retry the transaction";
 
     private final JdbcSharedStore store;
     private final Database database;
     private final RowLocks locks;
+    private final RowWrites writes;
     private final Thread thread = Thread.currentThread();
     private final List<Entry> entries = new ArrayList<>(2);
 
@@ -70,50 +61,11 @@ final class RowTransaction implements VersionedStore.Transaction {
 
     private boolean hasSent;
 
-    /** The delivery attempt that commits with this transaction, if any. */
-    private @Nullable Attempt attempt;
-
-    private record Attempt(Image image, Claim claim, int failures, long delayMillis) {}
-
-    private enum Outcome {
-        COMMITTED,
-        NOT_COMMITTED,
-        UNKNOWN
-    }
-
-    private static final class Entry {
-        final ObjectImage image;
-        final boolean isUnlisted;
-
-        /** The name of a row that this transaction has inserted; otherwise null. */
-        final @Nullable ObjectName inserted;
-
-        /** The writes taken from the image, until they are known to be committed; otherwise null. */
-        ObjectImage.@Nullable Commit commit;
-
-        boolean isDropped;
-
-        boolean isRemoved;
-
-        Entry(ObjectImage image, boolean isUnlisted, @Nullable ObjectName inserted) {
-            this.inserted = inserted;
-            this.image = image;
-            this.isUnlisted = isUnlisted;
-        }
-
-        ObjectImage.Commit commit() {
-            return Objects.requireNonNull(commit);
-        }
-
-        boolean hasWrites() {
-            return commit != null && !commit.writes().isEmpty();
-        }
-    }
-
     RowTransaction(JdbcSharedStore store, RowLocks.@Nullable Joiner joiner) {
         this.store = store;
         this.database = store.database();
         this.locks = new RowLocks(store, joiner);
+        this.writes = new RowWrites(store, entries);
     }
 
     // ---- locking
@@ -340,7 +292,7 @@ final class RowTransaction implements VersionedStore.Transaction {
                         () -> query((connection, again) -> OutboxRows.isCurrent(connection, id, claim)))) {
             return false;
         }
-        attempt = new Attempt(image, claim, failures, TimeUnit.NANOSECONDS.toMillis(delayNanos));
+        writes.attempted(image, claim, failures, TimeUnit.NANOSECONDS.toMillis(delayNanos));
         return true;
     }
 
@@ -369,16 +321,10 @@ final class RowTransaction implements VersionedStore.Transaction {
         RowVersion locked = image.version();
         RowVersion now = store.call(
                 () -> "read " + image,
-                () -> query((connection, again) -> Objects.requireNonNullElse(
-                        Sql.first(connection, SELECT_VERSION, RowTransaction::version, locked.id()),
-                        RowVersion.ABSENT)));
+                () -> query((connection, again) -> RowWrites.readVersion(connection, locked.id())));
         if (!now.hasSameState(locked)) {
             throw lostLocks(null);
         }
-    }
-
-    private static RowVersion version(ResultSet row) throws SQLException {
-        return new RowVersion(row.getLong(1), row.getLong(2), row.getLong(3));
     }
 
     @Override
@@ -396,10 +342,10 @@ final class RowTransaction implements VersionedStore.Transaction {
         entries.forEach(each -> each.commit = each.image.beginCommit());
         try {
             int[] counts = outer.run(connection ->
-                    statements().with(outer.withWrites()).run(connection, database.dialect(), outer::qualify));
+                    writes.statements().with(outer.withWrites()).run(connection, database.dialect(), outer::qualify));
             int next = 0;
             for (Entry each : entries) {
-                if (updatesRow(each) && counts[next++] != 1) {
+                if (each.updatesRow() && counts[next++] != 1) {
                     throw lostLocks(null);
                 }
             }
@@ -413,7 +359,7 @@ final class RowTransaction implements VersionedStore.Transaction {
     public boolean hasCommitted() {
         Outcome outcome;
         try {
-            outcome = database.transact((connection, again) -> findOutcome(connection));
+            outcome = database.transact((connection, again) -> writes.findOutcome(connection));
         } catch (IOException unavailable) {
             throw new StoreException(
                     "Cannot read " + this + " in " + database + ": " + unavailable.getMessage() + ".", unavailable);
@@ -422,19 +368,6 @@ final class RowTransaction implements VersionedStore.Transaction {
             throw new StoreException("Later calls have replaced the journal of " + this + ".", null);
         }
         return outcome == Outcome.COMMITTED;
-    }
-
-    /** All writes are in one transaction, so any object that has some can tell. */
-    private Outcome findOutcome(Connection connection) throws SQLException {
-        for (Entry each : entries) {
-            if (each.hasWrites()) {
-                Outcome outcome = outcome(connection, each.commit(), lockAgain(connection, each));
-                if (outcome != Outcome.UNKNOWN) {
-                    return outcome;
-                }
-            }
-        }
-        return Outcome.UNKNOWN;
     }
 
     @Override
@@ -463,21 +396,21 @@ final class RowTransaction implements VersionedStore.Transaction {
     private void commitOwn() {
         SQLException failure = null;
         boolean mayHaveCommitted = false;
-        boolean writes = attempt != null || entries.stream().anyMatch(each -> updatesRow(each) || relists(each));
+        boolean hasWrites = !writes.isEmpty();
         if (locks.areHeld()) {
-            if (!writes) {
+            if (!hasWrites) {
                 return;
             }
             hasSent = true;
             try {
-                locks.own().run(false, bytes() / BYTES_PER_MILLI, (connection, again) -> send(connection));
+                locks.own().run(false, writes.bytes() / BYTES_PER_MILLI, (connection, again) -> send(connection));
                 return;
             } catch (SQLException broken) {
                 failure = broken;
                 mayHaveCommitted = !ENDED_WHILE_IDLE.equals(broken.getSQLState());
             }
         }
-        if (writes || entries.size() > 1) { // The reads of several objects were consistent only if none has changed.
+        if (hasWrites || entries.size() > 1) { // The reads of several objects were consistent only if none has changed.
             locks.own().rollBack();
             repeat(
                     failure != null ? failure : new SQLException("the connection was lost during the call", "08006"),
@@ -490,7 +423,7 @@ final class RowTransaction implements VersionedStore.Transaction {
      * writes.
      */
     private boolean send(Connection connection) throws SQLException {
-        Batch batch = statements();
+        Batch batch = writes.statements();
         if (database.dialect() == Dialect.POSTGRESQL) {
             batch.add("commit");
         }
@@ -504,7 +437,7 @@ final class RowTransaction implements VersionedStore.Transaction {
     private void repeat(SQLException failure, boolean mayHaveCommitted) {
         Outcome outcome;
         try {
-            outcome = database.transact((connection, again) -> repeat(connection, again || mayHaveCommitted));
+            outcome = database.transact((connection, again) -> writes.repeat(connection, again || mayHaveCommitted));
         } catch (IOException unavailable) {
             throw unknown(String.valueOf(unavailable.getMessage()), unavailable);
         }
@@ -517,88 +450,6 @@ final class RowTransaction implements VersionedStore.Transaction {
                             + " object. Retry it",
                     failure);
         }
-    }
-
-    /**
-     * Repeats the writes of a broken transaction, unless it has committed. Locking the rows waits until that
-     * transaction has ended, so its outcome cannot change afterwards.
-     */
-    private Outcome repeat(Connection connection, boolean mayHaveCommitted) throws SQLException {
-        boolean isUnchanged = true;
-        boolean isUncommitted = !mayHaveCommitted || entries.stream().noneMatch(Entry::hasWrites);
-        for (Entry each : entries) {
-            ObjectImage.Commit commit = each.commit();
-            RowVersion now = lockAgain(connection, each);
-            if (now == null
-                    && each.inserted != null
-                    && insertAgain(connection, commit.from().id(), each.inserted)) {
-                now = commit.from();
-            }
-            Outcome outcome = each.hasWrites() ? outcome(connection, commit, now) : Outcome.UNKNOWN;
-            if (outcome == Outcome.COMMITTED) {
-                return outcome;
-            }
-            isUnchanged &= commit.from().equals(now);
-            isUncommitted |= outcome == Outcome.NOT_COMMITTED;
-        }
-        if (isUnchanged
-                && (attempt == null
-                        || OutboxRows.isCurrent(
-                                connection,
-                                ((ObjectImage) attempt.image).version().id(),
-                                attempt.claim))) {
-            statements().run(connection, database.dialect(), same -> same);
-            return Outcome.COMMITTED;
-        }
-        return isUncommitted ? Outcome.NOT_COMMITTED : Outcome.UNKNOWN;
-    }
-
-    private @Nullable RowVersion lockAgain(Connection connection, Entry entry) throws SQLException {
-        String sql = SELECT_VERSION + " and " + database.dialect().locking() + " is not null for update";
-        return Sql.first(
-                connection, sql, RowTransaction::version, entry.commit().from().id());
-    }
-
-    /**
-     * Finds out whether the writes of an ended transaction took effect. If other calls have followed, the journal tells:
-     * the place of the last piece is taken either by that piece, or by the piece of another commit.
-     *
-     * @param now the version of the row, which is locked; null if there is no row
-     */
-    private static Outcome outcome(Connection connection, ObjectImage.Commit commit, @Nullable RowVersion now)
-            throws SQLException {
-        if (commit.to().equals(now) || commit.from().equals(now)) {
-            return commit.to().equals(now) ? Outcome.COMMITTED : Outcome.NOT_COMMITTED;
-        }
-        for (int i = commit.writes().size() - 1; i >= 0; i--) {
-            // Earlier releases merge the pieces of a file into one at position 0.
-            if (commit.writes().get(i) instanceof FolderRows.Piece piece && piece.position() > 0) {
-                long number = commit.numberOf(i);
-                List<Boolean> same = Sql.list(
-                        connection,
-                        "select number, data from reknit_piece where folder = ? and file = ? and position = ?",
-                        row -> row.getLong(1) == number
-                                && Arrays.equals(row.getBytes(2), piece.data().array()),
-                        commit.from().id(),
-                        piece.file(),
-                        piece.position());
-                if (!same.isEmpty()) {
-                    return same.contains(true) ? Outcome.COMMITTED : Outcome.NOT_COMMITTED;
-                }
-            }
-        }
-        return Outcome.UNKNOWN;
-    }
-
-    /** Returns false if another call has created the object since. */
-    private static boolean insertAgain(Connection connection, long id, ObjectName name) throws SQLException {
-        String lease =
-                "insert into reknit_lease (id, name, token, holder, process, expires) values (?, ?, 1, '', '', ?)";
-        if (Sql.update(connection, lease + " on conflict do nothing", id, name.ofLease(), Leases.FENCED) == 0) {
-            return false;
-        }
-        ObjectRows.insert(connection, id, name, ObjectRows.EVERYBODY, false);
-        return true;
     }
 
     /**
@@ -621,80 +472,6 @@ final class RowTransaction implements VersionedStore.Transaction {
         } catch (SQLException broken) {
             // A blank row counts as absent.
         }
-    }
-
-    // ---- statements
-
-    /** Returns the statements of the commit. The updates of {@code reknit_object} come first. */
-    private Batch statements() throws SQLException {
-        Batch batch = new Batch();
-        for (Entry each : entries) {
-            ObjectImage.Commit commit = each.commit();
-            if (updatesRow(each)) {
-                batch.add(
-                        each.isUnlisted ? UPDATE_UNLISTED : UPDATE,
-                        commit.to().number(),
-                        commit.to().stamp(),
-                        commit.from().id(),
-                        commit.from().number(),
-                        commit.from().stamp());
-            }
-        }
-        for (Entry each : entries) {
-            ObjectImage.Commit commit = each.commit();
-            for (int i = 0; i < commit.writes().size(); i++) {
-                commit.writes().get(i).addTo(batch, commit.from().id(), commit.numberOf(i));
-            }
-            addOutboxes(batch, each);
-            if (each.isRemoved) {
-                long id = commit.from().id();
-                batch.add("delete from reknit_object where id = ?", id);
-                batch.add("delete from reknit_piece where folder = ?", id);
-                batch.add("delete from reknit_file where folder = ?", id);
-                batch.add("delete from reknit_lease where id = ?", id);
-            }
-        }
-        return batch;
-    }
-
-    private boolean updatesRow(Entry entry) {
-        return entry.hasWrites() || entry.isUnlisted;
-    }
-
-    private boolean relists(Entry entry) {
-        return !entry.commit().listed().equals(entry.commit().waiting());
-    }
-
-    private void addOutboxes(Batch batch, Entry entry) throws SQLException {
-        ObjectImage.Commit commit = entry.commit();
-        long id = commit.from().id();
-        Set<String> listed = entry.isUnlisted ? Set.of() : commit.listed();
-        if (entry.isUnlisted) {
-            store.outboxes().deleteAll(batch, id);
-        }
-        for (String each : listed) {
-            if (!commit.waiting().contains(each)) {
-                store.outboxes().delete(batch, id, each);
-            }
-        }
-        for (String each : commit.waiting()) {
-            if (!listed.contains(each)) {
-                store.outboxes().insert(batch, id, each);
-            }
-        }
-        if (attempt != null && attempt.image == entry.image && commit.waiting().contains(attempt.claim.outbox())) {
-            store.outboxes().attempted(batch, id, attempt.claim.outbox(), attempt.failures, attempt.delayMillis);
-        }
-    }
-
-    private long bytes() {
-        long bytes = 0;
-        for (Entry entry : entries) {
-            for (FolderRows.Write each : entry.commit().writes()) {
-                bytes += each instanceof FolderRows.Piece piece ? piece.data().capacity() : 0;
-            }
-        }
-        return bytes;
     }
 
     private StoreException notCommitted(String why, @Nullable Exception cause) {
