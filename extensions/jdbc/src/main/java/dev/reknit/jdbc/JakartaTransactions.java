@@ -94,7 +94,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
 
     private boolean isHidden() throws SystemException {
         ManagedTransaction own = own();
-        return own != null && !own.isShown() && !own.isEnding();
+        return own != null && own.isHidden();
     }
 
     /** Like {@link #own}, but throws if the transaction was begun implicitly by an atomic method. */

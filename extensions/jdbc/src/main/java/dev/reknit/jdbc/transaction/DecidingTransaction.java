@@ -36,6 +36,26 @@ import org.jspecify.annotations.Nullable;
  * Jakarta manager commits them together. For the thread of the unit.
  */
 public abstract class DecidingTransaction implements OuterTransaction {
+    /** Whether the transaction can commit. */
+    private enum State {
+        /** It accepts statements. A failed one may have aborted it unnoticed. */
+        OPEN,
+        /** The unit is committing, and a statement of the commit has shown that the transaction has not failed. */
+        INTACT,
+        /** The application has rolled it back inside an atomic method that is still running. This state is final. */
+        ROLLED_BACK
+    }
+
+    /** What the transaction was last used for. A rollback does not change it, so each occurs in every state. */
+    private enum LastUse {
+        /** A shared store has begun it, and the application has not used it yet. This can only be the first use. */
+        LOCKS,
+        /** An accepted DDL statement that causes an implicit commit. */
+        DDL,
+        /** Anything else, or nothing yet. */
+        OTHER
+    }
+
     public final TransactionSource source;
     final QueryScopes scopes = new QueryScopes(this);
     final ObjectSavepoints savepoints = new ObjectSavepoints(this);
@@ -50,12 +70,22 @@ public abstract class DecidingTransaction implements OuterTransaction {
     @Nullable
     PendingUnit pending;
 
-    /** Whether the application has rolled this transaction back inside an atomic method that is still running. */
-    boolean isRolledBack;
+    private State state = State.OPEN;
+    private LastUse lastUse = LastUse.OTHER;
 
     long statements;
     long updates;
+
+    // The next three facts are independent of the state and of each other. Once true, they stay true.
+
+    /** Whether the application can write unobserved; see {@link Step#EXPOSED}. */
     boolean isExposed;
+
+    /**
+     * Whether this transaction was rolled back to a savepoint, which releases the row locks that were taken after the
+     * savepoint.
+     */
+    boolean mayHaveLostLocks;
 
     /** Whether this transaction records a step of a run that any process may continue. */
     public boolean needsSharedObjects;
@@ -69,15 +99,6 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** One check for each row that a shared store has locked in this transaction. */
     final List<Runnable> lockChecks = new ArrayList<>(0);
 
-    /**
-     * Whether this transaction was rolled back to a savepoint, which releases the row locks that were taken after the
-     * savepoint.
-     */
-    boolean mayHaveLostLocks;
-
-    /** Whether a shared store has begun this transaction, and the application has not used it yet. */
-    boolean hasOnlyLocks;
-
     /** Null unless this transaction decides the outcome for participants that commit separately. */
     private @Nullable Decision decision;
 
@@ -89,13 +110,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** The failure that caused the database to roll back earlier statements of this transaction, if any. */
     private @Nullable SQLException aborted;
 
-    /** Whether a statement of the commit has shown that this transaction has not failed. */
-    private boolean isIntact;
-
     private @Nullable Dialect dialect;
-
-    /** Whether the last accepted statement was DDL that causes an implicit commit. */
-    private boolean followsDdl;
 
     DecidingTransaction(TransactionSource source) {
         this.source = source;
@@ -115,6 +130,31 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     /** Throws if this transaction is known to have ended, before the commit sends any statement. */
     void checkCanCommit(AtomicUnit of) {}
+
+    // ---- the state
+
+    final boolean isRolledBack() {
+        return state == State.ROLLED_BACK;
+    }
+
+    final void markRolledBack() {
+        state = State.ROLLED_BACK;
+    }
+
+    final boolean hasOnlyLocks() {
+        return lastUse == LastUse.LOCKS;
+    }
+
+    final void markBegunByStore() {
+        assert state == State.OPEN && lastUse != LastUse.DDL : state + " after " + lastUse;
+        lastUse = LastUse.LOCKS;
+    }
+
+    final void markUsed() {
+        if (lastUse == LastUse.LOCKS) {
+            lastUse = LastUse.OTHER;
+        }
+    }
 
     // ---- joining a unit
 
@@ -186,14 +226,14 @@ public abstract class DecidingTransaction implements OuterTransaction {
             return;
         }
         checkNotRolledBack();
-        hasOnlyLocks = false;
+        markUsed();
         if (!sql.isEmpty()) {
             checkCommitsNoRows(sql);
         }
         if (step.isUpdate() && updates == 0) {
             checkNoOtherWriter(source, step);
         }
-        if (!sql.isEmpty() && followsDdl) {
+        if (!sql.isEmpty() && lastUse == LastUse.DDL) {
             savepoints.clear();
         } else if (step == Step.EXPOSED || (!sql.isEmpty() && mayRollBack(step))) {
             savepoints.beforeStatement();
@@ -261,7 +301,9 @@ public abstract class DecidingTransaction implements OuterTransaction {
     private void checkCommitsNoRows(CharSequence sql) throws SQLException {
         ImplicitCommit commit = ImplicitCommit.of(sql, knownDialect());
         if (commit == ImplicitCommit.WITH_CHANGES
-                || (commit == ImplicitCommit.OF_EARLIER_CHANGES && (isExposed || !followsDdl) && mayHaveWritten())) {
+                || (commit == ImplicitCommit.OF_EARLIER_CHANGES
+                        && (isExposed || lastUse != LastUse.DDL)
+                        && mayHaveWritten())) {
             throw new SQLException(
                     unit
                             + " cannot run this statement: the database would commit implicitly, and the rows could no longer"
@@ -269,7 +311,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
                             + " transaction, and use delete instead of truncate",
                     "25001");
         }
-        followsDdl = commit != ImplicitCommit.NONE;
+        lastUse = commit == ImplicitCommit.NONE ? LastUse.OTHER : LastUse.DDL;
     }
 
     final Dialect knownDialect() throws SQLException {
@@ -298,7 +340,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     }
 
     final void checkNotRolledBack() throws SQLException {
-        if (isRolledBack) {
+        if (isRolledBack()) {
             throw new SQLException("the transaction of " + unit + " was rolled back, and the rest of the call will be"
                     + " rolled back with it. Let the method end, and call it again");
         }
@@ -349,7 +391,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     @Override
     public final void rollBackQueries() {
         for (DecidingTransaction each : group) {
-            if (!each.isRolledBack && !each.scopes.rollBack(each.calls.element())) {
+            if (!each.isRolledBack() && !each.scopes.rollBack(each.calls.element())) {
                 each.updates++;
             }
         }
@@ -364,7 +406,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     @Override
     public final boolean hasRolledBack() {
-        return group.stream().anyMatch(each -> each.isRolledBack);
+        return group.stream().anyMatch(DecidingTransaction::isRolledBack);
     }
 
     @Override
@@ -381,7 +423,8 @@ public abstract class DecidingTransaction implements OuterTransaction {
                 }
                 each.savepoints.finish(of);
                 if (!isVerifiedWithCommit(of)) {
-                    each.isIntact = each.savepoints.number() > 0;
+                    assert !each.isRolledBack();
+                    each.state = each.savepoints.number() > 0 ? State.INTACT : State.OPEN;
                     each.savepoints.verify(of);
                 }
                 if (each.mayHaveLostLocks) {
@@ -408,6 +451,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
 
     /** Prepares the decision row. Without other participants, only checks that the transaction can still commit. */
     final void beginDeciding(AtomicUnit of, List<Participant> others) throws SQLException {
+        assert !isRolledBack();
         for (Participant each : others) {
             if (needsSharedObjects
                     && each instanceof LogParticipant part
@@ -419,7 +463,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
         if (others.isEmpty()) {
             // PostgreSQL answers the commit of an aborted transaction with a silent rollback, whereas a statement in it
             // fails visibly.
-            if (!isIntact) {
+            if (state != State.INTACT) {
                 onConnection(connection -> Sql.run(connection, "select 1"));
             }
         } else if (others.stream().allMatch(each -> each instanceof RowParticipant rows && rows.isWrittenIn(this))) {

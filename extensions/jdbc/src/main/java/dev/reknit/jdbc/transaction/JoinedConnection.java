@@ -179,7 +179,7 @@ public final class JoinedConnection implements InvocationHandler {
         advance(Progress.USED);
         if (transaction != null) {
             transaction.statements++;
-            transaction.hasOnlyLocks = false;
+            transaction.markUsed();
             if (isSavepoint) {
                 transaction.scopes.abandonSavepoints();
             }
@@ -399,7 +399,7 @@ public final class JoinedConnection implements InvocationHandler {
     private void setAutoCommit(boolean on) throws SQLException {
         boolean changes = on != (mode == Mode.AUTO_COMMIT);
         JoinedTransaction transaction = live();
-        if (changes && on && (transaction == null ? isUsed() : !transaction.isRolledBack)) {
+        if (changes && on && (transaction == null ? isUsed() : !transaction.isRolledBack())) {
             end(true);
         }
         mode = on ? Mode.AUTO_COMMIT : Mode.EXPLICIT;

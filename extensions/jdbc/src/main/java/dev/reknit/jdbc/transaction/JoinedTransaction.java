@@ -145,11 +145,13 @@ public final class JoinedTransaction extends DecidingTransaction {
         savepoints.clear();
         writer.join(ending.unit());
         writer.attach(ending);
-        writer.isRolledBack = isRolledBack;
+        if (isRolledBack()) {
+            writer.markRolledBack();
+        }
         ending.unit().replaceOuter(writer);
         leaveGroup();
-        if (isToCommit || isRolledBack) {
-            dismiss(!isRolledBack);
+        if (isToCommit || isRolledBack()) {
+            dismiss(!isRolledBack());
         }
         over = true;
     }
@@ -162,7 +164,7 @@ public final class JoinedTransaction extends DecidingTransaction {
      * transaction.
      */
     void beforeIsolationChange() throws SQLException {
-        if (hasOnlyLocks) {
+        if (hasOnlyLocks()) {
             source.isolatingMethods().add(Objects.requireNonNull(unit).site());
             mayHaveLostLocks = true;
             savepoints.resetTo(0);
@@ -187,10 +189,10 @@ public final class JoinedTransaction extends DecidingTransaction {
             end(by, false);
         } else if (by == user && readOnly != null && scopes.rollBack(readOnly)) {
             commit(by);
-        } else if (!isRolledBack && (by.isActive() || statements != committedStatements)) {
+        } else if (!isRolledBack() && (by.isActive() || statements != committedStatements)) {
             // The condition excludes a rollback right after a commit, as in a finally block, because such a rollback
             // has nothing to undo.
-            isRolledBack = true;
+            markRolledBack();
             scopes.abandonSavepoints();
             savepoints.resetTo(0);
             try {
@@ -210,7 +212,7 @@ public final class JoinedTransaction extends DecidingTransaction {
      * out connections that nobody commits.
      */
     void closing(JoinedConnection by) throws SQLException {
-        if (by != user || !by.isInTransaction() || isRolledBack) {
+        if (by != user || !by.isInTransaction() || isRolledBack()) {
             return;
         }
         if (isOfMethod()) {
@@ -308,7 +310,7 @@ public final class JoinedTransaction extends DecidingTransaction {
     @Override
     public void returned() {
         PendingUnit ending = pending;
-        if (ending != null && isRolledBack) {
+        if (ending != null && isRolledBack()) {
             ending.takeBack();
         } else if (ending != null && isToCommit) {
             ending.commit();

@@ -27,17 +27,21 @@ import org.jspecify.annotations.Nullable;
  * manager commits in one phase and writes no log. For the transaction's thread; the manager may call back on any.
  */
 public final class ManagedTransaction extends DecidingTransaction implements Synchronization {
+    /** How the application sees the transaction. It may alternate between the first two phases. */
+    private enum Phase {
+        /** It belongs to an atomic method, and the application has not begun it yet, or has already ended it. */
+        HIDDEN,
+        /** The application has begun it, and not yet ended it. */
+        SHOWN,
+        /** The manager is committing it or rolling it back, or has done so. This phase is final. */
+        ENDING
+    }
+
     private final TransactionManager manager;
     private final Transaction transaction;
     private final Map<TransactionSource, EnlistedBranch> branches = new LinkedHashMap<>(2);
 
-    /**
-     * Whether the application has begun this transaction and not yet ended it. The transaction of an atomic method is
-     * hidden from the application before and after that period.
-     */
-    private boolean shown;
-
-    private volatile boolean ending;
+    private volatile Phase phase = Phase.HIDDEN;
     private volatile @Nullable Runnable onRollback;
 
     /** The manager's report that the decision has committed, but another resource may not have. */
@@ -52,16 +56,24 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
 
     // ---- calls of the application
 
-    public boolean isShown() {
-        return shown;
+    public boolean isHidden() {
+        return phase == Phase.HIDDEN;
     }
 
     public void show() {
-        shown = true;
+        assert phase == Phase.HIDDEN : phase;
+        phase = Phase.SHOWN;
+    }
+
+    private void hide() {
+        assert phase != Phase.HIDDEN;
+        if (phase == Phase.SHOWN) { // A Synchronization may call commit or rollback while the transaction is ending.
+            phase = Phase.HIDDEN;
+        }
     }
 
     public boolean isEnding() {
-        return ending;
+        return phase == Phase.ENDING;
     }
 
     public void onRollback(Runnable task) {
@@ -134,15 +146,15 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     public void commit()
             throws RollbackException, HeuristicMixedException, HeuristicRollbackException, SystemException {
         if (unit == null) {
-            ending = true;
+            phase = Phase.ENDING;
             manager.commit();
         } else if (pending != null) {
             commit(free(pending));
-        } else if (manager.getStatus() == Status.STATUS_ACTIVE && !isRolledBack) {
-            shown = false;
+        } else if (manager.getStatus() == Status.STATUS_ACTIVE && !isRolledBack()) {
+            hide();
         } else {
-            shown = false;
-            isRolledBack = true;
+            hide();
+            markRolledBack();
             throw new RollbackException("the transaction of " + unit + " was marked for rollback, or has timed out");
         }
     }
@@ -165,13 +177,13 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
 
     public void rollBack() throws SystemException {
         if (unit == null) {
-            ending = true;
+            phase = Phase.ENDING;
             manager.rollback();
         } else if (pending != null) {
             free(pending).takeBack();
         } else {
-            shown = false;
-            isRolledBack = true;
+            hide();
+            markRolledBack();
         }
     }
 
@@ -202,11 +214,11 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
 
     @Override
     public void beforeCompletion() {
-        if (unit != null && !ending) {
+        if (unit != null && !isEnding()) {
             throw new IllegalStateException("the transaction of " + unit
                     + " was to commit without its objects. Commit it by JakartaTransactions, which has begun it");
         }
-        ending = true;
+        phase = Phase.ENDING;
     }
 
     /**
@@ -219,8 +231,8 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
             task.run();
         }
         PendingUnit left = pending;
-        if (!ending && left != null && left.isFree()) {
-            ending = true;
+        if (!isEnding() && left != null && left.isFree()) {
+            phase = Phase.ENDING;
             left.takeBack();
         }
     }
@@ -232,7 +244,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
 
     @Override
     void checkCanCommit(AtomicUnit of) {
-        if (pending == null && shown) {
+        if (pending == null && phase == Phase.SHOWN) {
             throw leftOpen(of);
         }
         try {
@@ -268,7 +280,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
      */
     @Override
     public void commit(AtomicUnit of) {
-        ending = true;
+        phase = Phase.ENDING;
         of.refuseCalls(
                 "the transaction of " + of + " is committing. Call it before or after, and not in a Synchronization");
         try {
@@ -298,10 +310,10 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
      */
     @Override
     void dismiss(boolean commits) {
-        if (ending) {
+        if (isEnding()) {
             return;
         }
-        ending = true;
+        phase = Phase.ENDING;
         try {
             if (transaction.equals(manager.getTransaction())) {
                 manager.rollback();

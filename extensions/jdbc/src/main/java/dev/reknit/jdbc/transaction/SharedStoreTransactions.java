@@ -88,10 +88,14 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
         for (TransactionSource each : sources) {
             DecidingTransaction transaction = DecidingTransaction.find(unit, each);
             if (transaction != null
-                    && !transaction.isRolledBack
+                    && !transaction.isRolledBack()
                     && transaction.onConnection(connection -> canJoin(each, connection))) {
                 transaction.statements++; // A failed nested call must not roll back the whole transaction.
-                transaction.hasOnlyLocks = begins;
+                if (begins) {
+                    transaction.markBegunByStore();
+                } else {
+                    transaction.markUsed();
+                }
                 return new JoinedUnit(transaction);
             }
         }
@@ -214,7 +218,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
 
         @Override
         public @Nullable Rider withLock() {
-            boolean isUnused = transaction.hasOnlyLocks && database.dialect() == Dialect.POSTGRESQL;
+            boolean isUnused = transaction.hasOnlyLocks() && database.dialect() == Dialect.POSTGRESQL;
             return isUnused ? transaction.savepoints.preset() : null;
         }
 
