@@ -79,10 +79,10 @@
         <reknit.seed>1</reknit.seed>
         <!-- The test JVMs of a module that others wait for, or whose tests wait for servers. Elsewhere -T2 suffices. -->
         <test.jvms>2</test.jvms>
-        <!-- Tests end before the second compiler or a concurrent collector pays. -Pslow uses both. -->
+        <!-- Tests end before the C2 compiler or a concurrent collector pays off. -Pslow uses both. -->
         <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.options>
 
-        <!-- What a program carries. -->
+        <!-- Dependencies of an application at run time. -->
         <aspectj.version>1.9.27</aspectj.version>
         <byte-buddy.version>1.18.17</byte-buddy.version>
         <caffeine.version>3.3.1</caffeine.version>
@@ -286,13 +286,13 @@
                 <artifactId>picocli</artifactId>
                 <version>${picocli.version}</version>
             </dependency>
-            <!-- Reads JSON in tests; the program writes none through it. -->
+            <!-- Reads JSON in tests; the product does not use it. -->
             <dependency>
                 <groupId>com.fasterxml.jackson.core</groupId>
                 <artifactId>jackson-databind</artifactId>
                 <version>${jackson.version}</version>
             </dependency>
-            <!-- A real log binding for tests and samples. -->
+            <!-- A real SLF4J provider for tests and samples. -->
             <dependency>
                 <groupId>ch.qos.logback</groupId>
                 <artifactId>logback-classic</artifactId>
@@ -323,13 +323,13 @@
                 <artifactId>jqwik</artifactId>
                 <version>${jqwik.version}</version>
             </dependency>
-            <!-- Tries the interleavings of lock-free code and holds the results against a sequential run. -->
+            <!-- Tries the interleavings of lock-free code and compares the results with a sequential run. -->
             <dependency>
                 <groupId>org.jetbrains.lincheck</groupId>
                 <artifactId>lincheck</artifactId>
                 <version>${lincheck.version}</version>
             </dependency>
-            <!-- Holds the arrows between modules and packages. -->
+            <!-- Checks the dependencies between modules and packages. -->
             <dependency>
                 <groupId>com.tngtech.archunit</groupId>
                 <artifactId>archunit</artifactId>
@@ -403,7 +403,7 @@
                         <forceCreation>true</forceCreation>
                         <archive>
                             <manifest>
-                                <!-- The bean of the runtime tells its version. -->
+                                <!-- The runtime's MBean reports its version. -->
                                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
                             </manifest>
                             <manifestEntries>
@@ -429,7 +429,7 @@
                                     <arg>-Xlint:all,-processing,-classfile,-options,-try,-exports,-missing-explicit-ctor</arg>
                                     <arg>-Werror</arg>
                                     <arg>-XDcompilePolicy=simple</arg>
-                                    <!-- The first joined string would cost a program's start tens of milliseconds. -->
+                                    <!-- The first string concatenation would delay an application's start by tens of milliseconds. -->
                                     <arg>-XDstringConcat=inline</arg>
                                     <arg>--should-stop=ifError=FLOW</arg>
                                     <arg>${lint.option}</arg>

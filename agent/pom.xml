@@ -97,7 +97,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
                 <configuration>
-                    <!-- Or the shaded jar of the build before would be shaded again, with its old runtime. -->
+                    <!-- Otherwise the shaded jar of the previous build would be shaded again, with its old runtime. -->
                     <forceCreation>true</forceCreation>
                     <archive>
                         <manifestEntries>

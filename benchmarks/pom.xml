@@ -15,7 +15,7 @@
         <unit.phase>none</unit.phase>
         <integration.groups>!smoke</integration.groups>
         <unpublished>true</unpublished>
-        <!-- Only the second compiler leaves out what need not be allocated. -->
+        <!-- Only the C2 compiler eliminates allocations. -->
         <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>
         <jmh.version>1.37</jmh.version>
         <!-- What ours is measured against. -->
@@ -40,7 +40,7 @@
     </properties>
 
     <dependencies>
-        <!-- Only built before: programs are started with it. -->
+        <!-- Only for the build order: applications are started with it. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>
@@ -77,7 +77,7 @@
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
         </dependency>
-        <!-- A log as applications have it, into an appender that writes nowhere. -->
+        <!-- A typical application log, with an appender that discards its output. -->
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
@@ -154,7 +154,7 @@
             <artifactId>jcabi-aspects</artifactId>
             <version>${jcabi-aspects.version}</version>
         </dependency>
-        <!-- Checkpoints as copies: what most programs do that copy objects. -->
+        <!-- Checkpoints as copies: the usual way to copy objects. -->
         <dependency>
             <groupId>com.esotericsoftware</groupId>
             <artifactId>kryo</artifactId>
@@ -166,7 +166,7 @@
             <artifactId>fory-core</artifactId>
             <version>${fory.version}</version>
         </dependency>
-        <!-- Objects in transactions that take their changes back. -->
+        <!-- Objects in transactions that roll back their changes. -->
         <dependency>
             <groupId>org.jboss.narayana.stm</groupId>
             <artifactId>stm</artifactId>
@@ -240,7 +240,7 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- Persistent collections, which keep what they were. -->
+        <!-- Persistent collections, which preserve their earlier versions. -->
         <dependency>
             <groupId>io.vavr</groupId>
             <artifactId>vavr</artifactId>
@@ -258,13 +258,13 @@
             <artifactId>h2</artifactId>
             <version>${h2.version}</version>
         </dependency>
-        <!-- Records in files: what most programs take that keep a little. -->
+        <!-- Records in files: the usual choice for small amounts of data. -->
         <dependency>
             <groupId>org.xerial</groupId>
             <artifactId>sqlite-jdbc</artifactId>
             <version>${sqlite.version}</version>
         </dependency>
-        <!-- Objects in files: the one that, as ours, keeps plain objects without mapping. -->
+        <!-- Objects in files: the peer that, like Reknit, stores plain objects without mapping. -->
         <dependency>
             <groupId>org.eclipse.store</groupId>
             <artifactId>storage-embedded</artifactId>
@@ -346,7 +346,7 @@
                     </environmentVariables>
                     <systemPropertyVariables>
                         <reknit.agent>${maven.multiModuleProjectDirectory}/agent/target/reknit-agent.jar</reknit.agent>
-                        <!-- Another run on the machine does no harm where no time is looked at. -->
+                        <!-- Another run on the machine does no harm where no time is measured. -->
                         <jmh.ignoreLock>true</jmh.ignoreLock>
                     </systemPropertyVariables>
                 </configuration>

@@ -9,7 +9,7 @@
 
     <artifactId>reknit-cli</artifactId>
     <name>Reknit: command line</name>
-    <description>Looks into the stores of durable objects, repairs them, and asks running programs for checkpoints. One executable jar.</description>
+    <description>Inspects the stores of durable objects, repairs them, and asks running applications for checkpoints. One executable jar.</description>
 
     <dependencies>
         <dependency>
@@ -33,7 +33,7 @@
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>
         </dependency>
-        <!-- Says what the runtime logs with the option for it, and nothing without. -->
+        <!-- Prints the runtime's log, but only if an option asks for it. -->
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-simple</artifactId>
@@ -59,7 +59,7 @@
             <artifactId>assertj-core</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- Tells whether what is written is JSON. -->
+        <!-- Verifies that the output is JSON. -->
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
@@ -79,7 +79,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
                 <configuration>
-                    <!-- Or the shaded jar of the build before would be shaded again, with its old runtime. -->
+                    <!-- Otherwise the shaded jar of the previous build would be shaded again, with its old runtime. -->
                     <forceCreation>true</forceCreation>
                     <archive>
                         <manifestEntries>

@@ -10,7 +10,7 @@
     <artifactId>reknit-extensions</artifactId>
     <packaging>pom</packaging>
     <name>Reknit: extensions</name>
-    <description>What needs a library that most programs do without; each is optional.</description>
+    <description>Optional modules, which need libraries that most applications do not use.</description>
 
     <modules>
         <module>aspectj</module>

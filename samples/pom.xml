@@ -10,7 +10,7 @@
     <artifactId>reknit-samples</artifactId>
     <packaging>pom</packaging>
     <name>Reknit: samples</name>
-    <description>Programs that do a real job with Reknit.</description>
+    <description>Applications that do a real job with Reknit.</description>
 
     <properties>
         <unit.phase>none</unit.phase>

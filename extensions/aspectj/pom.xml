@@ -9,7 +9,7 @@
 
     <artifactId>reknit-aspectj</artifactId>
     <name>Reknit: AspectJ</name>
-    <description>An aspect library that leads guarded calls into the runtime, for programs that AspectJ weaves.</description>
+    <description>An aspect library that leads guarded calls into the runtime, for applications that AspectJ weaves.</description>
 
     <dependencies>
         <dependency>
@@ -25,7 +25,7 @@
             <artifactId>jspecify</artifactId>
             <scope>provided</scope>
         </dependency>
-        <!-- The other engine, for classes that both come by. -->
+        <!-- The other engine, for classes that both weave. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-weaver</artifactId>

@@ -9,7 +9,7 @@
 
     <artifactId>reknit-jdbc</artifactId>
     <name>Reknit: databases</name>
-    <description>Keeps durable objects in a database, PostgreSQL or another with JDBC.</description>
+    <description>Stores durable objects in a database, PostgreSQL or another with JDBC.</description>
 
     <properties>
         <smoke.phase>${verify.phase}</smoke.phase>
@@ -40,7 +40,7 @@
             <version>${errorprone.version}</version>
             <scope>provided</scope>
         </dependency>
-        <!-- Only programs with a transaction manager need the first; its module cannot be read without the second. -->
+        <!-- Only applications with a transaction manager need the first; its module cannot be read without the second. -->
         <dependency>
             <groupId>jakarta.transaction</groupId>
             <artifactId>jakarta.transaction-api</artifactId>
@@ -70,14 +70,14 @@
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>
-        <!-- Looks into the stores. -->
+        <!-- Inspects the stores. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-cli</artifactId>
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- The programs bring their drivers. -->
+        <!-- Applications bring their own drivers. -->
         <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2</artifactId>

@@ -22,7 +22,7 @@
             <artifactId>kotlinx-coroutines-core-jvm</artifactId>
             <version>1.10.2</version>
         </dependency>
-        <!-- Tells whether a result of a value class is nullable. -->
+        <!-- Reports whether a result of a value class is nullable. -->
         <dependency>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-metadata-jvm</artifactId>

@@ -37,7 +37,7 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- For keys of the type Ed25519, which OpenSSH makes unless told. -->
+        <!-- For keys of the type Ed25519, which OpenSSH generates by default. -->
         <dependency>
             <groupId>org.bouncycastle</groupId>
             <artifactId>bcpkix-jdk18on</artifactId>

@@ -74,7 +74,7 @@
 
     <build>
         <plugins>
-            <!-- Logs that tests give to the programs they start, since they cannot be on one class path. -->
+            <!-- Logging libraries that tests give to the applications they start, since they cannot be on one class path. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>

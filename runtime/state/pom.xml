@@ -10,7 +10,7 @@
 
     <artifactId>reknit-state</artifactId>
     <name>Reknit: state</name>
-    <description>Puts an object back as it was when a checkpointed call fails: the undo log, copies, and collections that log their changes.</description>
+    <description>Rolls an object back when a checkpointed call fails: the undo log, copies, and collections that log their changes.</description>
 
     <properties>
         <forkCount>${test.jvms}</forkCount>

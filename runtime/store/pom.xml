@@ -10,7 +10,7 @@
 
     <artifactId>reknit-store</artifactId>
     <name>Reknit: stores</name>
-    <description>Write-ahead logs and snapshots: the store SPI and the embedded store in a folder.</description>
+    <description>Journals and snapshots: the store SPI and the embedded store in a folder.</description>
 
     <properties>
         <smoke.phase>${verify.phase}</smoke.phase>

@@ -130,7 +130,7 @@
                     <excludes>
                         <exclude>dev.reknit.runtime.durable.checkpoint.UnwovenShelf</exclude>
                         <exclude>dev.reknit.runtime.durable.commands.WovenBefore</exclude>
-                        <!-- In a unit that is taken back, a store that is woven would take back what it wrote. -->
+                        <!-- A woven store would roll back its own writes when a transaction is rolled back. -->
                         <exclude>dev.reknit.runtime.durable.commit.AtomicRecoveryTest</exclude>
                         <exclude>dev.reknit.runtime.durable.PassedOn</exclude>
                     </excludes>

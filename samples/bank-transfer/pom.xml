@@ -36,7 +36,7 @@
             <artifactId>reknit-sample-postgres</artifactId>
             <version>${project.version}</version>
         </dependency>
-        <!-- Says on the console what was recovered. -->
+        <!-- Logs what was recovered. -->
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>

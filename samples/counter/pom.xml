@@ -25,7 +25,7 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-runtime</artifactId>
         </dependency>
-        <!-- Says on the console what was restored. -->
+        <!-- Logs what was restored. -->
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>

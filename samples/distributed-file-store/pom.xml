@@ -25,7 +25,7 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-cluster</artifactId>
         </dependency>
-        <!-- Says on the console who leads. -->
+        <!-- Logs which member is the leader. -->
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>

@@ -25,7 +25,7 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-runtime</artifactId>
         </dependency>
-        <!-- Says on the console what was recovered. -->
+        <!-- Logs what was recovered. -->
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>

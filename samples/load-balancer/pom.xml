@@ -25,7 +25,7 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-runtime</artifactId>
         </dependency>
-        <!-- Says on the console what happened to the servers. -->
+        <!-- Logs what happened to the servers. -->
         <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>

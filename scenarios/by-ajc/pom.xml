@@ -34,7 +34,7 @@
             <artifactId>junit-platform-launcher</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- Only built before this module; what the program sees is the -javaagent flag. -->
+        <!-- Only for the build order; the application sees only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>

@@ -9,7 +9,7 @@
 
     <artifactId>reknit-house</artifactId>
     <name>Reknit: rules of the house</name>
-    <description>Holds the arrows between modules and packages, and looks whether the sources are tidy.</description>
+    <description>Checks the dependencies between modules and packages, and verifies that the sources are tidy.</description>
 
     <dependencies>
         <dependency>

@@ -21,13 +21,13 @@
     </properties>
 
     <dependencies>
-        <!-- Tells what is refused, and why. -->
+        <!-- Reports what is rejected, and why. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-weaver</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- Only built before; what the program sees is the -javaagent flag. -->
+        <!-- Only for the build order; the application sees only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>

@@ -9,7 +9,7 @@
 
     <artifactId>reknit-scenarios-libraries</artifactId>
     <name>Reknit: libraries and changing classes</name>
-    <description>Programs whose state has library classes, or changes between releases, by agent and by build.</description>
+    <description>Applications whose state has library classes, or changes between releases, by agent and by build.</description>
 
     <dependencies>
         <dependency>
@@ -23,7 +23,7 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- Only built before; what the killed processes see is the -javaagent flag. -->
+        <!-- Only for the build order; the killed processes see only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>

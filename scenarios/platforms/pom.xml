@@ -9,7 +9,7 @@
 
     <artifactId>reknit-scenarios-platforms</artifactId>
     <name>Reknit: operating systems</name>
-    <description>Programs that must give the same results on Linux, Windows and macOS.</description>
+    <description>Applications that must give the same results on Linux, Windows and macOS.</description>
 
     <properties>
         <unit.phase>none</unit.phase>
@@ -17,7 +17,7 @@
     </properties>
 
     <dependencies>
-        <!-- Only built before this module; what the program sees is the -javaagent flag. -->
+        <!-- Only for the build order; the application sees only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>

@@ -13,7 +13,7 @@
 
     <properties>
         <smoke.phase>${verify.phase}</smoke.phase>
-        <!-- All tests here are integration tests: each program is crashed many times. -->
+        <!-- All tests here are integration tests: each application is crashed many times. -->
         <unit.phase>none</unit.phase>
         <integration.groups>!smoke</integration.groups>
         <!-- What the compiler wrote is the twin; the same, woven, is what is tested. -->
@@ -36,7 +36,7 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- Only built before; what the killed processes see is the -javaagent flag. -->
+        <!-- Only for the build order; the killed processes see only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>

@@ -9,7 +9,7 @@
 
     <artifactId>reknit-scenarios-sites</artifactId>
     <name>Reknit: lost disks and sites</name>
-    <description>Quorums and take-overs on folders, PostgreSQL, SFTP and S3.</description>
+    <description>Quorums and takeovers on folders, PostgreSQL, SFTP and S3.</description>
 
     <properties>
         <!-- All tests here are integration tests: they start servers and sweep crash points. -->

@@ -15,7 +15,7 @@
     <properties>
         <!-- 4.1.2 is not published whole. -->
         <spring-boot.version>4.1.1</spring-boot.version>
-        <!-- The log that this Spring Boot comes with. -->
+        <!-- The logging library that this Spring Boot comes with. -->
         <logback.version>1.5.38</logback.version>
         <postgresql.version>42.7.14</postgresql.version>
         <newer.java.shop.phase>none</newer.java.shop.phase>
@@ -61,7 +61,7 @@
             <artifactId>aspectjweaver</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- Only built before this module; what the program sees is the -javaagent flag. -->
+        <!-- Only for the build order; the application sees only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>

@@ -29,7 +29,7 @@
             <artifactId>jspecify</artifactId>
             <scope>provided</scope>
         </dependency>
-        <!-- Runs short races many times, under many compilations, and holds each outcome against those allowed. -->
+        <!-- Runs short races many times, under many compilations, and compares each outcome with those allowed. -->
         <dependency>
             <groupId>org.openjdk.jcstress</groupId>
             <artifactId>jcstress-core</artifactId>

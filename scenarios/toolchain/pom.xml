@@ -53,7 +53,7 @@
             <version>0.8.15</version>
             <scope>test</scope>
         </dependency>
-        <!-- Only built before; what the child JVMs see is the -javaagent flag. -->
+        <!-- Only for the build order; the child JVMs see only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>

@@ -11,7 +11,7 @@
     <name>Reknit: other people's test suites, what runs and compares them</name>
 
     <dependencies>
-        <!-- Only built before; what the suites see is the -javaagent flag. -->
+        <!-- Only for the build order; the suites see only the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-agent</artifactId>
@@ -25,12 +25,12 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- Runs a suite from within a program of ours. -->
+        <!-- Runs a suite from our own launcher. -->
         <dependency>
             <groupId>org.junit.platform</groupId>
             <artifactId>junit-platform-launcher</artifactId>
         </dependency>
-        <!-- Keeps SLF4J from saying that it has nowhere to log; some suites look at what is printed. -->
+        <!-- Keeps SLF4J from warning that it has no provider; some suites verify the output. -->
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-nop</artifactId>
