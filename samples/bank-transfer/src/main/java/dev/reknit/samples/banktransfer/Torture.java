@@ -54,7 +54,7 @@ final class Torture {
                     }
                     String line = from.readLine();
                     if (line == null) {
-                        out.println("WRONG: the process has ended by itself");
+                        out.println("WRONG: the process has exited unexpectedly");
                         return false;
                     }
                     acknowledged = Math.max(acknowledged, Long.parseLong(line));

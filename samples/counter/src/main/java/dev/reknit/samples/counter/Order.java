@@ -27,7 +27,7 @@ final class Order {
     void take(int amount) throws RejectedException {
         left -= amount;
         if (left < 0) {
-            throw new RejectedException("order " + number + " has not " + amount + " pieces left");
+            throw new RejectedException("order " + number + " has fewer than " + amount + " items left");
         }
     }
 }

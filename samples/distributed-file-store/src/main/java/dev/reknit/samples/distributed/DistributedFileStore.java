@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         name = "distributed-file-store",
         mixinStandardHelpOptions = true,
         description =
-                "Kills and pauses the leader of three processes while files are put and read, and looks whether any is missing.")
+                "Kills and pauses the leader of three processes while files are put and read, and verifies that none is missing.")
 public final class DistributedFileStore implements Callable<Integer> {
     private static final int FILES_A_STEP = 20;
 

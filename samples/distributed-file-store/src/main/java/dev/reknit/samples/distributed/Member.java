@@ -55,7 +55,7 @@ public final class Member {
         } catch (NoQuorumException nothingHappened) {
             return new Reply(503, "no majority; ask another member");
         } catch (OutcomeUnknownException mayHaveHappened) {
-            return new Reply(504, "not known whether it was done; look before you try again");
+            return new Reply(504, "the outcome is unknown; verify it before you retry");
         }
     }
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
         name = "serve",
         mixinStandardHelpOptions = true,
         description = {
-            "Serves files over HTTP on loopback until it is ended. Where they are kept says the setting "
+            "Serves files over HTTP on loopback until it is stopped. To choose where they are stored, set "
                     + "reknit.store.default.folder, for instance as a system property."
         })
 final class Serve implements Callable<Integer> {

@@ -52,7 +52,7 @@ final class Torture implements Callable<Integer> {
     @Option(names = "--seed", description = "Chooses the changes and the moments. Default: another one each time")
     private @Nullable Long seed;
 
-    @Option(names = "--folder", description = "Where the files are kept. Default: a new temporary folder")
+    @Option(names = "--folder", description = "Where the files are stored. Default: a new temporary folder")
     private @Nullable Path folder;
 
     @Option(names = "--json", description = "Print one line of JSON for each round.")

@@ -66,12 +66,12 @@ final class TextReport {
         line("");
         line("What Reknit did");
         action(counts.failovers(), "calls went on to another mirror");
-        action(counts.ejections(), "times a mirror was passed over for a while");
-        action(counts.returns(), "times it served again");
-        action(counts.retries(), "attempts were made again");
+        action(counts.ejections(), "times a mirror was ejected");
+        action(counts.returns(), "times an ejected mirror returned");
+        action(counts.retries(), "attempts were retried");
         action(counts.recoveries(), "calls then succeeded");
         action(counts.fallbacks(), "files were left for the next attempt at their batch");
-        action(counts.restores(), "unfinished batches were taken back from the index");
+        action(counts.restores(), "unfinished batches were rolled back in the index");
     }
 
     private void action(int count, String what) {
