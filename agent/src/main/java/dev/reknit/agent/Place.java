@@ -1,6 +1,6 @@
 package dev.reknit.agent;
 
-import dev.reknit.weaver.model.ConstantPool;
+import dev.reknit.weaver.model.RawClassFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -134,8 +134,8 @@ final class Place {
     private boolean anyHasItsName(List<String> names) {
         for (String each : names) {
             byte[] classFile = read(each);
-            ConstantPool pool =
-                    classFile == null ? null : ConstantPool.of(classFile).orElse(null);
+            RawClassFile pool =
+                    classFile == null ? null : RawClassFile.of(classFile).orElse(null);
             if (pool != null && each.equals(pool.name())) {
                 return true;
             }
