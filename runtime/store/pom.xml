@@ -85,6 +85,27 @@
                     </execution>
                 </executions>
             </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>newer-java</id>
+                        <phase>${newer.java.phase}</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <jvm>${newer.java.home}/bin/java</jvm>
+                            <reportNameSuffix>newer-java</reportNameSuffix>
+                            <includes>
+                                <include>DirectCommitTest</include>
+                                <include>InterruptedCallersTest</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
         </plugins>
     </build>
 </project>
