@@ -37,7 +37,8 @@ class FolderKillTest extends KillSuite {
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void seededDefect_forgottenMessage() throws Exception {
-        seedDefect(ENGINE + "Waits", "received.add(Objects.requireNonNull(messageId(record.payload())));", "");
+        seedDefect(
+                ENGINE + "execution.Waits", "received.add(Objects.requireNonNull(messageId(record.payload())));", "");
         assertThatThrownBy(this::killAtEachRecordOfAReceiver_losesAndRepeatsNoMessage)
                 .hasMessageContaining("messages of");
     }
@@ -45,7 +46,7 @@ class FolderKillTest extends KillSuite {
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void seededDefect_orderOfTheProcess() throws Exception {
-        seedDefect(ENGINE + "TableOrder", "keys.size() < 2", "keys.size() < 99");
+        seedDefect(ENGINE + "values.TableOrder", "keys.size() < 2", "keys.size() < 99");
         assertThatThrownBy(this::killsInLoopsOverSetsAndEnumKeyedMaps_changeNoOrder)
                 .hasMessageContaining("is blocked");
     }
@@ -60,7 +61,7 @@ class FolderKillTest extends KillSuite {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void seededDefect_recordBeforeTheEffect() throws Exception {
         seedDefect(
-                ENGINE + "StepCall",
+                ENGINE + "execution.StepCall",
                 "staged = null;",
                 "if ((outcome = execution.append(resultRecord(null))) != null) return body.call();");
         assertThatThrownBy(this::killAtEachRecordAndInReplay_atomicStepsActOnce_othersRepeatWithTheirKey)
@@ -71,7 +72,9 @@ class FolderKillTest extends KillSuite {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void seededDefect_skippedCompensationAfterARestart() throws Exception {
         seedDefect(
-                ENGINE + "StepCall", "execution.undos.push(", "if (execution.run.epoch() == 1) execution.undos.push(");
+                ENGINE + "execution.StepCall",
+                "execution.undos.push(",
+                "if (execution.run.epoch() == 1) execution.undos.push(");
         assertThatThrownBy(this::killAtEachRecordAndInReplay_atomicStepsActOnce_othersRepeatWithTheirKey)
                 .hasMessageStartingWith("[refunds of");
     }

@@ -49,6 +49,7 @@ class ArchitectureTest {
             "extensions/aspectj",
             "extensions/cluster",
             "extensions/jdbc",
+            "extensions/workflow",
             "extensions/reactor",
             "extensions/opentelemetry",
             "extensions/microprofile",
@@ -85,6 +86,17 @@ class ArchitectureTest {
     private static final List<String> ENCODING_LAYERS =
             List.of("stored", "serializer", "jdk", "types", "write", "read", "compare", "bytebuddy");
 
+    private static final String WORKFLOW = "dev.reknit.workflow.internal";
+
+    /** From the bottom to the top. The root, "", has the entry points and the folder store. */
+    private static final List<String> WORKFLOW_LAYERS =
+            List.of("store", "values", "history", "operator", "execution", "engine", "testing", "");
+
+    /** Package-private classes that keep their names because stored data contains them. */
+    private static final Map<String, String> STORED_ELSEWHERE = releasedIn(
+                    WORKFLOW, "store: StepUnit", "values: Misuse SerializedFailure")
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+
     /** Values contain other values, so these two packages call back into three released classes of a higher layer. */
     private static final DescribedPredicate<JavaClass> SERIALIZERS =
             resideInAnyPackage(ENCODING + ".serializer", ENCODING + ".jdk");
@@ -96,7 +108,7 @@ class ArchitectureTest {
     private static final String ACYCLIC =
             "dev[.]reknit[.](runtime[.](atomic|durable|encoding|journal)|cli|cluster|jdbc)[.].*";
 
-    /** The only exceptions: released classes, which must keep their names. Each counts as a class of a subpackage. */
+    /** Released classes, which must keep their names. Each counts as a class of a subpackage. */
     private static final Map<String, String> RELEASED_ELSEWHERE = Stream.of(
                     releasedIn(
                             DURABLE,
@@ -124,6 +136,14 @@ class ArchitectureTest {
                             "write: Audit CallEncoding Elements GraphEncoding Keys ObjectTable SecondLook WrittenHash",
                             "read: CallDecoding CallShape FieldNotes GraphDecoding ValueCopier",
                             "compare: StateChanges StateHash StateImage StateNode StateTree"),
+                    releasedIn(
+                            WORKFLOW,
+                            "store: RunStore RunStoreLocator RunStoreProvider StoredRun StoredRecord FencedException",
+                            "store: Hooks WorkflowCode RunReader$Query RunReader$Run RunReader$Summary",
+                            "store: RunReader$Activity",
+                            "values: StoredRecord$StoredClasses",
+                            "operator: Operations RunReader WorkflowsMXBean",
+                            "engine: Registration"),
                     releasedIn("dev.reknit.cluster", "internal.protocol: ClusterCode ClusterEvent"))
             .flatMap(Function.identity())
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -485,6 +505,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void workflowEngine_usesLowerLayersOnly() {
+        assertLayers(WORKFLOW, WORKFLOW_LAYERS);
+    }
+
+    @Test
     void commitAndCheckpoint_useTheirViewOfTheUnsavedState() {
         noClasses()
                 .that()
@@ -544,8 +569,9 @@ class ArchitectureTest {
     private static String placeOf(JavaClass type) {
         JavaClass element = type.getBaseComponentType();
         String outermost = element.getName().split("[$]", -1)[0];
+        String otherwise = STORED_ELSEWHERE.getOrDefault(outermost, element.getPackageName());
         return RELEASED_ELSEWHERE.getOrDefault(
-                element.getName(), RELEASED_ELSEWHERE.getOrDefault(outermost, element.getPackageName()));
+                element.getName(), RELEASED_ELSEWHERE.getOrDefault(outermost, otherwise));
     }
 
     /** Takes rows of the form {@code subpackage: Class Class}. */

@@ -5,8 +5,6 @@ import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
-import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.Clock;
@@ -16,6 +14,19 @@ import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunSelection;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.engine.Engine;
+import dev.reknit.workflow.internal.engine.RunHandle;
+import dev.reknit.workflow.internal.engine.Selection;
+import dev.reknit.workflow.internal.engine.Served;
+import dev.reknit.workflow.internal.engine.WorkflowSettings;
+import dev.reknit.workflow.internal.execution.DeferredCall;
+import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.Operation;
+import dev.reknit.workflow.internal.execution.Overrides;
+import dev.reknit.workflow.internal.execution.StepCall;
+import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.testing.EngineUnderTest;
+import dev.reknit.workflow.internal.values.Failures;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -30,7 +41,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,14 +70,6 @@ public final class Engines {
     }
 
     /**
-     * Binds an environment to a background thread. The system environment is not bound, since that would only disable
-     * the fast paths.
-     */
-    static Environment.Binding bind(Environment environment) {
-        return environment == Environment.system() ? () -> {} : environment.bind();
-    }
-
-    /**
      * Returns the engines of the current environment or, if it has none, of the system environment. So a test with its
      * own environment also reaches the workflows that a container serves.
      */
@@ -88,7 +90,7 @@ public final class Engines {
         }
         List<Environment.Binding> following =
                 Environment.system().part(Engines.class, Engines::new).engines.values().stream()
-                        .map(each -> each.follow(clock, test))
+                        .map(each -> ((EngineUnderTest) each.tests()).follow(clock, test))
                         .toList();
         return () -> following.forEach(Environment.Binding::close);
     }
@@ -145,7 +147,7 @@ public final class Engines {
         Engine engine = engines.get(name);
         if (engine == null) {
             WorkflowSettings settings = WorkflowSettings.of(Stores.of(environment), name, loader);
-            engine = new Engine(name, open(name, loader), settings, environment);
+            engine = new Engine(name, open(name, loader), settings, environment, EngineUnderTest::new);
             engines.put(name, engine);
         }
         return engine;
@@ -194,7 +196,7 @@ public final class Engines {
         }
         List<WorkflowRun> started = STARTED.get();
         if (started == null) {
-            if (UndoLog.current() != null || inTransaction()) {
+            if (UndoLog.current() != null || CallingThread.inTransaction()) {
                 throw new RefusedCallException(workflow.name()
                         + " is called in a transaction, which cannot roll back its steps. Use Workflows.start");
             }
@@ -209,29 +211,11 @@ public final class Engines {
     }
 
     private static void checkCanCommit(String subject) {
-        if (!inOwnTransaction() && (UndoLog.current() != null || inTransaction())) {
+        if (!CallingThread.inOwnTransaction() && (UndoLog.current() != null || CallingThread.inTransaction())) {
             throw new RefusedCallException(
                     subject
                             + " cannot commit with the surrounding call. Use an @Atomic method, or a transaction of an AtomicDataSource");
         }
-    }
-
-    static boolean inTransaction() {
-        return inOwnTransaction() || Hooks.IN_TRANSACTION.stream().anyMatch(BooleanSupplier::getAsBoolean);
-    }
-
-    /** Runs a task when the atomic unit of this thread has ended, or now if there is none. */
-    static void afterTransaction(Runnable task) {
-        if (AtomicUnit.current() == null) {
-            task.run();
-        } else {
-            UndoLog.afterScopes(task);
-        }
-    }
-
-    static boolean inOwnTransaction() {
-        return AtomicUnit.current() != null
-                || Deciders.of(Environment.current()).current() != null;
     }
 
     /** Implements {@link Workflows#start}. */
@@ -246,7 +230,7 @@ public final class Engines {
         try {
             call.run();
         } catch (Exception failure) {
-            throw Engines.<RuntimeException>rethrow(failure);
+            throw CallingThread.<RuntimeException>rethrow(failure);
         } finally {
             STARTED.set(outer);
         }
@@ -293,9 +277,9 @@ public final class Engines {
 
     /** Implements {@link Workflows#publish}. */
     public static void publish(Object value) {
-        Published.publish(
-                body("publish"),
-                Objects.requireNonNull(value, "The published value is null. Publish a value, such as a string"));
+        body("publish")
+                .publish(Objects.requireNonNull(
+                        value, "The published value is null. Publish a value, such as a string"));
     }
 
     /** Implements {@link Workflows#continueWith}, and returns the error that the caller must throw. */
@@ -388,10 +372,5 @@ public final class Engines {
         Map<String, RunStore> stores = new TreeMap<>();
         visible().forEach((name, engine) -> stores.put(name, engine.store));
         return stores;
-    }
-
-    @SuppressWarnings("unchecked") // The workflow method declares the exception.
-    static <T extends Throwable> T rethrow(Throwable failure) throws T {
-        throw (T) failure;
     }
 }

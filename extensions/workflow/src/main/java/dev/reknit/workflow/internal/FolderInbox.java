@@ -4,6 +4,8 @@ import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.RunShard.Letter;
 import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.store.CallingThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         RunShard shard = store.shard(message.key());
         String id = FolderRunStore.id(message.name(), message.key());
         StoredRun run = store.find(message.name(), message.key());
-        boolean joins = Engines.inOwnTransaction();
+        boolean joins = CallingThread.inOwnTransaction();
         boolean isNew = store.staging.send(
                 shard.number,
                 Letter.of(message),

@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal;
 import dev.reknit.workflow.internal.RunReader.Query;
 import dev.reknit.workflow.internal.RunStore.Row;
 import dev.reknit.workflow.internal.RunStore.SlowStep;
+import dev.reknit.workflow.internal.operator.RunViews;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -10,6 +10,10 @@ import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.values.Misuses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -146,7 +150,7 @@ public final class FolderRunStore implements RunStore {
         }
         try {
             return IoThread.await(IoThread.begin(() -> {
-                Environment.Binding binding = Engines.bind(environment);
+                Environment.Binding binding = CallingThread.bind(environment);
                 try (binding) {
                     return read(shard, work);
                 }
@@ -199,7 +203,7 @@ public final class FolderRunStore implements RunStore {
                 shard,
                 changed(run, run.state(), Math.min(run.due(), now()), run.epoch(), run.claims(), run.reason()),
                 false);
-        Engines.afterTransaction(() -> {
+        CallingThread.afterTransaction(() -> {
             StoredRun current = find(run.name(), run.key());
             if (current == null || BY_DUE.compare(current, run) != 0) { // Keep the entry if the change was rolled back.
                 queue(run.workflow()).remove(run);
@@ -264,7 +268,7 @@ public final class FolderRunStore implements RunStore {
         StoredRun run = start.run();
         RunShard shard = shard(run.key());
         String id = id(run);
-        Supplier<@Nullable StoredRun> existing = Engines.inOwnTransaction()
+        Supplier<@Nullable StoredRun> existing = CallingThread.inOwnTransaction()
                 ? () -> find(run.name(), run.key())
                 : () -> readHere(shard, locked -> Optional.ofNullable(locked.get(id)))
                         .orElse(null);
@@ -272,7 +276,7 @@ public final class FolderRunStore implements RunStore {
         if (found.cancelled()
                 && !found.state().hasEnded()
                 && InstanceLock.of(shard).isHeldByCurrentThread()) {
-            throw Served.stillCancelling(found); // The run cannot end before this transaction does.
+            throw Misuses.stillCancelling(found); // The run cannot end before this transaction does.
         }
         return found;
     }
@@ -332,7 +336,7 @@ public final class FolderRunStore implements RunStore {
         try {
             new StepUnit().run(Executors.callable(writes));
         } catch (Exception failure) {
-            throw Engines.<RuntimeException>rethrow(failure);
+            throw CallingThread.<RuntimeException>rethrow(failure);
         }
     }
 

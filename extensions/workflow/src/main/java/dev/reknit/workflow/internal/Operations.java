@@ -1,8 +1,15 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.ParentLink;
+import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.operator.RunViews;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -15,16 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Operations implements WorkflowsMXBean {
-    /** The reason that is stored with a run to make it skip its pending retry delay. */
-    static final String RETRY = "retry";
-
-    /** Like {@link #RETRY}, and confirms that a failed child may be resumed although a handler has called steps. */
-    static final String FORCED_RETRY = "forced retry";
-
-    /** The reason of an abandoned run. */
-    static final String ABANDONED = "abandoned without compensation";
-
-    static final int ALL_RECORDS = Integer.MAX_VALUE;
     private static final int PAGE = 500;
 
     private final RunStore store;
@@ -127,7 +124,8 @@ public final class Operations implements WorkflowsMXBean {
         }
     }
 
-    void apply(Action action, StoredRun run) {
+    @Internal
+    public void apply(Action action, StoredRun run) {
         switch (action) {
             case RETRY -> retry(run, false);
             case CANCEL -> cancel(run);
@@ -204,7 +202,7 @@ public final class Operations implements WorkflowsMXBean {
         StoredRecord last = history.isEmpty() ? null : history.get(history.size() - 1);
         return last == null || last.kind() != Kind.BLOCK || last.position() == 0
                 ? List.of()
-                : Bugs.stepsAfter(last.position(), history);
+                : RetryRules.stepsAfter(last.position(), history);
     }
 
     @Override
@@ -215,18 +213,19 @@ public final class Operations implements WorkflowsMXBean {
     }
 
     /** Accepts a parent whose child cannot be resumed, because only a replay shows whether its code now handles that. */
-    void retry(StoredRun run, boolean force) {
+    @Internal
+    public void retry(StoredRun run, boolean force) {
         String risk = force ? "" : riskOfRetry(run);
         if (!risk.isEmpty()) {
             throw refusal(run, risk + ". Abandon the run, or confirm with --force or forceRetry.");
         }
         int records = switch (run.shownState()) {
-            case WAITING, BLOCKED -> ALL_RECORDS;
-            case FAILED -> recordsBeforeFailure(resumableHistory(run));
+            case WAITING, BLOCKED -> RetryRules.ALL_RECORDS;
+            case FAILED -> RetryRules.recordsBeforeFailure(resumableHistory(run));
             default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
         };
         boolean forcesChild = force && ChildFailure.in(store.index().records(run)) != null;
-        reset(run, RunState.WAITING, store.now(), forcesChild ? FORCED_RETRY : RETRY, records);
+        reset(run, RunState.WAITING, store.now(), forcesChild ? RetryRules.FORCED_RETRY : RetryRules.RETRY, records);
     }
 
     /** Returns the history of a failed run, or throws if not even a forced retry resumes that run. */
@@ -239,7 +238,7 @@ public final class Operations implements WorkflowsMXBean {
                     "It is a child, and its parent may have acted on its failure. Retry the parent, "
                             + parent.workflow() + " \"" + parent.key() + "\", or start a new run.");
         }
-        if (isCompensated(history)) {
+        if (RetryRules.isCompensated(history)) {
             ChildFailure child = ChildFailure.in(history);
             String or = child == null ? "" : " or its other children cancelled after the failure of " + child.label();
             throw refusal(
@@ -247,41 +246,6 @@ public final class Operations implements WorkflowsMXBean {
                     "Its steps were compensated" + or + ", so it cannot continue. Delete it, and start a new run.");
         }
         return history;
-    }
-
-    static boolean isCompensated(List<StoredRecord> history) {
-        return history.stream().anyMatch(each -> each.position() < 0 && !ParentLink.is(each));
-    }
-
-    /**
-     * Returns the number of records that a retry keeps. Only a final failure of a step or a final timeout of a wait is
-     * dropped, because the body has handled any earlier one. It has handled all if a child's failure has ended it.
-     */
-    static int recordsBeforeFailure(List<StoredRecord> history) {
-        List<StoredRecord> body = history.stream()
-                .takeWhile(each -> each.kind() != Kind.UNDO && each.kind() != Kind.END)
-                .toList();
-        int last = finalFailure(body);
-        if (last < 0 || ChildFailure.in(history) != null) {
-            return body.size();
-        }
-        // Records before an earlier retry may have the same position, and must stay.
-        int first = last;
-        for (int i = last - 1; i > 0 && body.get(i).kind() != Kind.RETRY && !ChildRetries.isRetry(body.get(i)); i--) {
-            first = body.get(i).position() == body.get(last).position() ? i : first;
-        }
-        return first;
-    }
-
-    /** Returns the index of the failed step or timeout with which some records end; -1 if they end otherwise. */
-    static int finalFailure(List<StoredRecord> records) {
-        for (int i = records.size() - 1; i >= 0; i--) {
-            Kind kind = records.get(i).kind();
-            if (kind != Kind.CLOCK && kind != Kind.BLOCK && !Published.is(records.get(i))) {
-                return kind == Kind.FAILURE || kind == Kind.TIMEOUT ? i : -1;
-            }
-        }
-        return -1;
     }
 
     @Override
@@ -294,7 +258,7 @@ public final class Operations implements WorkflowsMXBean {
             throw refusal(existing(run.name(), run.key()), "An ended run cannot be cancelled.");
         }
         if (run.state() == RunState.BLOCKED) {
-            reset(run, RunState.WAITING, store.now(), "", ALL_RECORDS);
+            reset(run, RunState.WAITING, store.now(), "", RetryRules.ALL_RECORDS);
         }
     }
 
@@ -307,7 +271,8 @@ public final class Operations implements WorkflowsMXBean {
         if (run.state().hasEnded()) {
             throw refusal(run, "An ended run cannot be abandoned.");
         }
-        Runnable end = () -> reset(run, RunState.CANCELLED, store.now() + run.keep(), ABANDONED, ALL_RECORDS);
+        Runnable end = () ->
+                reset(run, RunState.CANCELLED, store.now() + run.keep(), RetryRules.ABANDONED, RetryRules.ALL_RECORDS);
         ParentLink parent = ParentLink.in(store.index().records(run));
         if (parent == null) {
             end.run();

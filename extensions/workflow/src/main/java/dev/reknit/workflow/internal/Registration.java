@@ -1,6 +1,8 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.engine.Engine;
+import dev.reknit.workflow.internal.engine.Served;
 import java.util.List;
 
 /**

@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.operator.RunViews;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,7 @@ import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.internal.StoreChoice;
+import dev.reknit.workflow.internal.history.UnreadMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,12 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.internal.Internal;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -212,7 +214,8 @@ public interface RunStore extends AutoCloseable {
         /** Follows the workflow's name in a retired message, which therefore has no run, and expires. */
         public static final String RETIRED = "\t";
 
-        boolean isInternal() {
+        @Internal
+        public boolean isInternal() {
             return topic.equals(INTERNAL);
         }
     }
@@ -259,4 +262,18 @@ public interface RunStore extends AutoCloseable {
 
     /** A step that has been executing for a second or more, in an epoch of its run. */
     record SlowStep(UUID run, long epoch, String name, long since) {}
+
+    /** Gives the subpackages access to a {@link StepUnit}, which cannot move, because journals contain its name. */
+    @Internal
+    final class AtomicStep {
+        private final StepUnit unit = new StepUnit();
+
+        public @Nullable Object run(Callable<@Nullable Object> work) throws Exception {
+            return unit.run(work);
+        }
+
+        public boolean isCommitted() {
+            return unit.isCommitted();
+        }
+    }
 }

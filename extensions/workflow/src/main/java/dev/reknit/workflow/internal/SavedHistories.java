@@ -3,6 +3,11 @@ package dev.reknit.workflow.internal;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
+import dev.reknit.workflow.internal.engine.RunHandle;
+import dev.reknit.workflow.internal.engine.Served;
+import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.Halt;
+import dev.reknit.workflow.internal.testing.MockedSteps;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -122,15 +127,14 @@ public final class SavedHistories {
                 .orElseThrow(() ->
                         new AssertionError("The run in " + place + " would not resume, because version " + run.version()
                                 + " of " + run.name() + " is not served. Keep its method, and call Workflows.serve"));
-        Execution execution = new Execution(served, run, false);
-        Halt stop = execution.verify(history);
-        if (execution.needsOtherOrder()) {
-            execution = execution.inOtherOrder();
-            stop = execution.verify(history);
-        }
+        Execution.Verified replayed = new Execution(served, run, false).verify(history);
+        Execution execution = replayed.execution();
+        Halt stop = replayed.stop();
         if (stop.state == RunState.BLOCKED) {
             throw new AssertionError(
-                    "The run in " + place + " would be blocked: " + execution.mocks.explain(stop), stop.getCause());
+                    "The run in " + place + " would be blocked: "
+                            + MockedSteps.of(execution).explain(stop),
+                    stop.getCause());
         }
     }
 }

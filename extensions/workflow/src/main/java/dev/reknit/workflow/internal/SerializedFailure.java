@@ -1,5 +1,8 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.workflow.internal.values.FailureParts;
+import dev.reknit.workflow.internal.values.JdkFields;
+import dev.reknit.workflow.internal.values.Values;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

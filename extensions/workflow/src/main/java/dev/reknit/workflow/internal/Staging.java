@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.workflow.internal.store.CallingThread;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,14 +71,15 @@ final class Staging {
         try {
             return slot.locked(() -> work.apply(slot));
         } finally {
-            Engines.afterTransaction(() -> slots.computeIfPresent(id, (any, used) -> --used.users == 0 ? null : used));
+            CallingThread.afterTransaction(
+                    () -> slots.computeIfPresent(id, (any, used) -> --used.users == 0 ? null : used));
         }
     }
 
     private List<StagingSlot> staged() {
         return byTransaction.computeIfAbsent(Objects.requireNonNull(AtomicUnit.current()), transaction -> {
             transaction.defer(() -> insertUpTo(Integer.MAX_VALUE));
-            Engines.afterTransaction(() -> byTransaction.remove(transaction));
+            CallingThread.afterTransaction(() -> byTransaction.remove(transaction));
             return new ArrayList<>();
         });
     }

@@ -1,5 +1,9 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.internal.Internal;
+import dev.reknit.workflow.internal.values.Values;
+import java.io.IOException;
+
 /**
  * One entry in the history of a run.
  *
@@ -52,5 +56,27 @@ public record StoredRecord(
         PATCH,
         /** An operator has retried the step at this position. A replay skips the earlier records from that step on. */
         RETRY
+    }
+
+    /** Gives the subpackages access to package-private classes that cannot move, because records contain their names. */
+    @Internal
+    public static final class StoredClasses {
+        private StoredClasses() {}
+
+        public static IllegalArgumentException wrongArgument(String message) {
+            return new Misuse.Argument(message);
+        }
+
+        public static IllegalStateException wrongPlace(String message) {
+            return new Misuse.Place(message);
+        }
+
+        public static boolean isMisuse(Throwable failure) {
+            return failure instanceof Misuse;
+        }
+
+        public static Throwable readSerialized(byte[] bytes, Values values) throws IOException {
+            return SerializedFailure.read(bytes, values);
+        }
     }
 }

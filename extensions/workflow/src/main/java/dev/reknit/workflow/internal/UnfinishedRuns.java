@@ -7,6 +7,12 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.engine.Served;
+import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.Halt;
+import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.Replay;
+import dev.reknit.workflow.internal.testing.MockedSteps;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +22,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Replays the unfinished runs of a store that is only read, on the served code. Not thread-safe. */
+/**
+ * Checks before a deployment that the unfinished runs of a folder store would resume with the current code. Replays
+ * each history, without executing a step or writing to the store. Not thread-safe.
+ */
 final class UnfinishedRuns {
     private static final int MAX_SHOWN = 5;
 
@@ -67,19 +76,16 @@ final class UnfinishedRuns {
             add(stuck, "version " + run.version() + " is not served; keep its method, and call Workflows.serve", run);
             return;
         }
-        Execution execution = new Execution(served, claimed(run, served), false);
-        Halt stop = execution.verify(history);
-        if (execution.needsOtherOrder()) {
-            execution = execution.inOtherOrder();
-            stop = execution.verify(history);
-        }
+        Execution.Verified replayed = new Execution(served, claimed(run, served), false).verify(history);
+        Execution execution = replayed.execution();
+        Halt stop = replayed.stop();
         execution.patches.forEachDeclined(patch -> add(oldBranches, patch, run));
         boolean isKnown = run.state() == RunState.BLOCKED
                 && (run.reason().equals(stop.reason)
                         || isBlockedBy(execution.bugs.blockingStep(), history)
                         || isBlockedByChild(stop, history));
         if (stop.state == RunState.BLOCKED && !isKnown) {
-            add(stuck, execution.mocks.explain(stop), run);
+            add(stuck, MockedSteps.of(execution).explain(stop), run);
             firstCause = firstCause == null ? stop.getCause() : firstCause;
         }
     }

@@ -1,4 +1,7 @@
-/** The workflow engine and its stores. Start reading at {@link dev.reknit.workflow.internal.Engines}. */
+/**
+ * The entry points of workflows, the folder store, and the classes whose names are released or stored. The subpackages
+ * are the layers of {@code docs/architecture.md}. Start reading at {@link dev.reknit.workflow.internal.Engines}.
+ */
 @NullMarked
 package dev.reknit.workflow.internal;
 

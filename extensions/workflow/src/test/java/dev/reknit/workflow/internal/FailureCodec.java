@@ -1,5 +1,9 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.workflow.internal.values.FailureReport;
+import dev.reknit.workflow.internal.values.Failures;
+import dev.reknit.workflow.internal.values.Fingerprint;
+import dev.reknit.workflow.internal.values.Values;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 

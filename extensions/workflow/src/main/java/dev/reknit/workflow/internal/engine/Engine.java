@@ -1,0 +1,466 @@
+package dev.reknit.workflow.internal.engine;
+
+import dev.reknit.Workflow;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.LoggedFailure;
+import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.time.Simulation;
+import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.workflow.internal.FencedException;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.execution.Halt;
+import dev.reknit.workflow.internal.execution.Operation;
+import dev.reknit.workflow.internal.execution.RunOwner;
+import dev.reknit.workflow.internal.execution.TestSupport;
+import dev.reknit.workflow.internal.operator.Monitoring;
+import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.values.Credentials;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The background work for one store: claims due runs for the {@link Workers} of each workflow, and runs the
+ * {@link Upkeep}. Thread-safe.
+ */
+public final class Engine implements RunOwner {
+    private static final long REFRESH_MILLIS_PER_RUN = 10;
+    public static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    final Environment environment;
+    public final RunStore store;
+    public final WorkflowSettings settings;
+    public final Map<String, Served> served = new ConcurrentHashMap<>();
+    private final Set<Operation> warned = ConcurrentHashMap.newKeySet();
+
+    /** Null unless a test controls the time. */
+    public final @Nullable Simulation simulation;
+
+    private final String name;
+    private final TestSupport tests;
+    private final Upkeep upkeep;
+
+    private final Semaphore wakeups = new Semaphore(0);
+    private final Semaphore upkeepWakeups = new Semaphore(0);
+    private final Map<String, Workers> workers = new ConcurrentHashMap<>();
+    private final List<Thread> pollers;
+
+    /**
+     * The {@linkplain StoredRun#isSuspect suspect} run that is executing. Only one executes at a time, so that a crash
+     * is not counted against a second suspect.
+     */
+    private final AtomicReference<@Nullable StoredRun> suspect = new AtomicReference<>();
+
+    /** The exit hook, which is needed because a shared store has no hook of its own until it holds an object. */
+    private final @Nullable ExitHook atExit;
+
+    private final Map<CountDownLatch, UUID> watchers = new ConcurrentHashMap<>();
+
+    /** Runs that this process owns without executing them, because the store failed. */
+    private final Map<StoredRun, Halt> unreleased = new ConcurrentHashMap<>();
+
+    /** Held from counting the free slots until the claimed runs occupy them. */
+    private final Object claims = new Object();
+
+    private volatile boolean closed;
+    private long lastPoll = System.nanoTime();
+
+    public Engine(
+            String name,
+            RunStore store,
+            WorkflowSettings settings,
+            Environment environment,
+            Function<Engine, TestSupport> support) {
+        this.name = name;
+        this.store = store;
+        this.environment = environment;
+        this.settings = settings;
+        upkeep = new Upkeep(this, new Monitoring(name, store, environment), upkeepWakeups::release);
+        simulation = environment.clock().simulation().orElse(null);
+        tests = support.apply(this);
+        atExit = environment == Environment.system()
+                ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
+                : null;
+        pollers = List.of(
+                thread("poller", () -> poll(wakeups, this::dispatchAndAnswer)),
+                thread("upkeep", () -> poll(upkeepWakeups, upkeep::run)));
+        pollers.forEach(Thread::start);
+    }
+
+    private Thread thread(String role, Runnable task) {
+        return Daemons.create("reknit-workflow-" + role, () -> {
+            Environment.Binding binding = CallingThread.bind(environment);
+            try (binding) {
+                task.run();
+            }
+        });
+    }
+
+    private void poll(Semaphore signals, Runnable task) {
+        while (!closed) {
+            try {
+                boolean unused = signals.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
+                signals.drainPermits();
+                if (!closed) {
+                    task.run();
+                }
+            } catch (InterruptedException | RuntimeException | Error failure) {
+                report(failure);
+            }
+        }
+    }
+
+    /** Adds a version of a workflow. All versions share their threads, and the newest sets the limit. */
+    public void add(Served version) {
+        String workflow = version.operation.name();
+        Workers pool = workers.computeIfAbsent(
+                workflow, any -> new Workers(task -> thread("worker", task), wakeups::release, simulation));
+        store.markClaims(version.operation.versionedName(), version.patchMark);
+        served.put(version.operation.versionedName(), version);
+        int limit = served.values().stream()
+                .filter(each -> each.operation.name().equals(workflow))
+                .map(each -> each.operation.workflow())
+                .max(Comparator.comparingInt(Workflow::version))
+                .map(Workflow::concurrency)
+                .orElse(0);
+        pool.limit(limit > 0 ? limit : settings.concurrency(), limit > 0);
+        upkeep.expectMoreWorkflows();
+    }
+
+    private void dispatchAndAnswer() {
+        tests.answer(this::startAllDue);
+        dispatch();
+    }
+
+    /** Does all that is due in virtual time, and returns the nanoseconds until the next run is due. */
+    private long startAllDue() {
+        upkeep.runAll();
+        workers.values().forEach(each -> each.wanted.set(true));
+        dispatch();
+        long due = store.nextDue(served.entrySet().stream()
+                .filter(each -> each.getValue().isClaiming())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet()));
+        return due == Long.MAX_VALUE ? due : TimeUnit.MILLISECONDS.toNanos(due - store.now());
+    }
+
+    /**
+     * Claims due runs. Each workflow that may have a backlog gets a separate claim, so that its older runs do not hide
+     * the runs of other workflows. The remaining workflows share one claim in each poll interval.
+     */
+    private void dispatch() {
+        unreleased.forEach(this::release);
+        synchronized (claims) {
+            fillSlots();
+        }
+    }
+
+    @Override
+    public boolean exceedsLimit() {
+        Workers pool = Workers.currentIfStrict();
+        if (pool == null) {
+            return false;
+        }
+        synchronized (claims) {
+            return pool.isOverfull();
+        }
+    }
+
+    private void fillSlots() {
+        Map<Workers, Map<String, Served>> ready = new HashMap<>();
+        served.forEach((version, each) -> {
+            if (each.isClaiming()) {
+                ready.computeIfAbsent(workersOf(each), any -> new HashMap<>()).put(version, each);
+            }
+        });
+        boolean polls = System.nanoTime() - lastPoll >= POLL_NANOS;
+        Map<String, Served> idle = new HashMap<>();
+        ready.forEach((pool, versions) -> {
+            int free = pool.free();
+            if (free == 0) {
+                pool.wanted.set(true);
+            } else if (pool.wanted.getAndSet(false)) {
+                claim(versions, free);
+            } else {
+                idle.putAll(versions);
+            }
+        });
+        if (polls) {
+            lastPoll = System.nanoTime();
+            idle.values().stream()
+                    .mapToInt(each -> workersOf(each).free())
+                    .min()
+                    .ifPresent(free -> claim(idle, free));
+        }
+    }
+
+    private void claim(Map<String, Served> versions, int limit) {
+        List<StoredRun> runs = limit == 0 ? List.of() : store.claim(versions.keySet(), limit, suspect.get() == null);
+        for (StoredRun run : runs) {
+            Served workflow = Objects.requireNonNull(versions.get(run.workflow()));
+            workersOf(workflow).execute(tests.inBackground(task(run, workflow)));
+        }
+        if (runs.size() == limit) { // More runs may be due.
+            versions.values().forEach(each -> wake(each.operation.name()));
+        }
+    }
+
+    private Workers workersOf(Served workflow) {
+        return Objects.requireNonNull(workers.get(workflow.operation.name()));
+    }
+
+    private Runnable task(StoredRun run, Served workflow) {
+        if (run.claims() > StoredRun.SUSPECT_CLAIMS) { // The run was already suspect before this claim.
+            suspect.set(run);
+        }
+        return () -> {
+            try {
+                Thread.currentThread().setContextClassLoader(workflow.operation.values.loader);
+                workflow.execute(run, null, true);
+            } finally {
+                clearSuspect(run);
+            }
+        };
+    }
+
+    @Override
+    public void progressed(StoredRun run) {
+        clearSuspect(run);
+        Simulation test = simulation != null ? simulation : tests.followed();
+        if (test != null) {
+            test.noteProgress();
+        }
+    }
+
+    @Override
+    public void clearSuspect(StoredRun run) {
+        suspect.compareAndSet(run, null);
+    }
+
+    @Override
+    public long refreshMillis() {
+        return Math.max(
+                TimeUnit.NANOSECONDS.toMillis(POLL_NANOS),
+                REFRESH_MILLIS_PER_RUN
+                        * workers.values().stream().mapToInt(Workers::waiting).sum());
+    }
+
+    @Override
+    public void wake(String workflow) {
+        upkeep.expectOtherCounts();
+        Workers pool = workers.get(workflow);
+        if (pool != null) {
+            pool.wanted.set(true);
+            wakeups.release();
+        }
+    }
+
+    void wakeAll() {
+        workers.keySet().forEach(this::wake);
+    }
+
+    @Override
+    public void messageSent(String workflow, String key) {
+        for (Served version : served.values()) {
+            if (version.operation.name().equals(workflow)) {
+                version.executions.stream()
+                        .filter(each -> each.run.key().equals(key))
+                        .forEach(each -> each.waits.noteMessage());
+            }
+        }
+        upkeepWakeups.release();
+        wake(workflow);
+    }
+
+    @Override
+    public boolean release(StoredRun run, Halt halt) {
+        try {
+            StoredRun current =
+                    halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
+            boolean active = current != null && current.isActive();
+            // The run may have ended in a write whose answer was lost, and that end must not be overwritten.
+            if (active) {
+                StoredRecord last = halt.unwritten;
+                boolean isMissing = last != null && store.history(run).size() == last.index();
+                store.release(run, halt.state, halt.due, halt.reason, isMissing ? last : null);
+            }
+            unreleased.remove(run);
+            return active;
+        } catch (FencedException taken) {
+            unreleased.remove(run);
+            return false;
+        } catch (RuntimeException failure) {
+            releaseLater(run, halt);
+            report(failure);
+            return true;
+        }
+    }
+
+    void releaseLater(StoredRun run, Halt halt) {
+        unreleased.put(run, halt);
+    }
+
+    @Override
+    public void publish(Event event, @Nullable Throwable failure) {
+        new LoggedFailure(event, failure == null ? null : Credentials.mask(failure))
+                .during(() -> environment.publish(event, failure));
+    }
+
+    @Override
+    public void report(Throwable failure) {
+        if (!closed && !(failure instanceof FencedException)) {
+            environment.publish(WorkflowCode.WORKFLOW_STORE_FAILED.with(name, failure), failure);
+        }
+    }
+
+    /** Sleeps for the given time or less, so that the caller notices a cancellation or shutdown. */
+    void sleep(long millis) throws InterruptedException {
+        long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
+        environment.clock().sleep(environment.clock() == SystemTime.INSTANCE ? Math.min(nanos, POLL_NANOS) : nanos);
+    }
+
+    @Override
+    public boolean sleep(long millis, Semaphore signals) throws InterruptedException {
+        if (environment.clock() != SystemTime.INSTANCE) {
+            sleep(millis);
+            return signals.drainPermits() > 0;
+        }
+        long nanos = Math.min(TimeUnit.MILLISECONDS.toNanos(millis), POLL_NANOS);
+        return signals.drainPermits() > 0 || signals.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns a latch that opens when an execution of the run ends in this process. */
+    CountDownLatch watch(StoredRun run) {
+        CountDownLatch latch = new CountDownLatch(1);
+        watchers.put(latch, run.id());
+        return latch;
+    }
+
+    void unwatch(CountDownLatch latch) {
+        watchers.remove(latch);
+    }
+
+    void signal(StoredRun run) {
+        upkeep.expectOtherCounts();
+        watchers.forEach((latch, id) -> {
+            if (id.equals(run.id())) {
+                latch.countDown();
+            }
+        });
+    }
+
+    /** Stops serving some workflows, and waits for their steps in progress. */
+    public static void drain(List<Served> workflows) {
+        workflows.forEach(each -> each.closed = true);
+        awaitShutdown(workflows, () -> workflows.stream().allMatch(each -> each.executions.isEmpty()));
+        workflows.forEach(each -> each.engine.served.values().remove(each));
+    }
+
+    private static void awaitShutdown(List<Served> workflows, BooleanSupplier done) {
+        long began = System.nanoTime();
+        workflows.forEach(each -> each.engine.drainSimulated(each, DRAIN_NANOS - (System.nanoTime() - began)));
+        while (!done.getAsBoolean()
+                && System.nanoTime() - began < DRAIN_NANOS
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+    }
+
+    /** Lets the steps in progress finish, which may wait for virtual time. */
+    private void drainSimulated(Served workflow, long nanos) {
+        try {
+            if (simulation != null && !workflow.executions.isEmpty()) {
+                boolean unused = simulation.await(nanos, workflow.executions::isEmpty);
+            }
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public RunStore store() {
+        return store;
+    }
+
+    @Override
+    public Environment environment() {
+        return environment;
+    }
+
+    @Override
+    public TestSupport tests() {
+        return tests;
+    }
+
+    @Override
+    public boolean isFirstWarning(Operation step) {
+        return warned.add(step);
+    }
+
+    @Override
+    public void cancel(StoredRun run) {
+        new RunHandle(this, run).cancel();
+    }
+
+    @Override
+    public boolean hasSpareThread(boolean forChild) {
+        return Workers.hasSpareThread(forChild);
+    }
+
+    @Override
+    public Wait beginWait(boolean forChild) {
+        return Workers.beginWait(forChild);
+    }
+
+    public void wakePoller() {
+        wakeups.release();
+    }
+
+    /** Reschedules the periodic tasks after the store's clock has gone back. */
+    public void resetTimes() {
+        upkeep.resetTimes();
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    public void close() {
+        closed = true;
+        tests.close();
+        wakeups.release();
+        upkeepWakeups.release();
+        List<Served> all = List.copyOf(served.values());
+        all.forEach(each -> each.closed = true);
+        awaitShutdown(
+                all,
+                () -> pollers.stream().noneMatch(Thread::isAlive)
+                        && workers.values().stream().allMatch(Workers::isIdle)
+                        && all.stream().allMatch(each -> each.executions.isEmpty()));
+        if (atExit != null) {
+            atExit.remove();
+        }
+        workers.values().forEach(Workers::shutdown);
+        upkeep.close();
+        store.close();
+    }
+}

@@ -1,0 +1,288 @@
+package dev.reknit.workflow.internal.engine;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.time.Simulation;
+import dev.reknit.workflow.RunProgress;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.StepFailedException;
+import dev.reknit.workflow.WorkflowException;
+import dev.reknit.workflow.WorkflowRun;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowsMXBean.Action;
+import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.RunEnding;
+import dev.reknit.workflow.internal.execution.RunOwner;
+import dev.reknit.workflow.internal.execution.TestSupport;
+import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.values.Failures;
+import dev.reknit.workflow.internal.values.Values;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Waits for a run, and reads its outcome. Thread-safe. */
+public final class RunHandle implements WorkflowRun {
+    private static final String ADVANCE =
+            ". In a Spring context, a wait for a message times out early only by VirtualTime.advance";
+
+    public final RunStore store;
+    private final Engine engine;
+
+    /** Null if this process does not serve the workflow. */
+    private final @Nullable Served served;
+
+    private final StoredRun run;
+    private final Execution.@Nullable Outcome known;
+
+    public RunHandle(Served served, StoredRun run, Execution.@Nullable Outcome known) {
+        this(served.engine, served, run, known);
+    }
+
+    public RunHandle(Engine engine, StoredRun run) {
+        this(engine, engine.served.get(run.workflow()), run, null);
+    }
+
+    private RunHandle(Engine engine, @Nullable Served served, StoredRun run, Execution.@Nullable Outcome known) {
+        this.engine = engine;
+        this.served = served;
+        this.run = run;
+        this.known = known;
+        store = engine.store;
+    }
+
+    @Override
+    public String name() {
+        return run.name();
+    }
+
+    @Override
+    public String key() {
+        return run.key();
+    }
+
+    @Override
+    public RunState state() {
+        return current().shownState();
+    }
+
+    @Override
+    public String reason() {
+        StoredRun current = current();
+        return current.isActive() ? "" : reason(current);
+    }
+
+    @Override
+    public RunProgress progress() {
+        return Progress.of(engine, current());
+    }
+
+    @Override
+    public <T> Optional<T> published(Class<T> type) {
+        Values values =
+                served != null ? served.operation.valuesOf(type) : new Values(type.getClassLoader(), Stream.of(type));
+        StoredRun current = current();
+        List<StoredRecord> history = store.history(current);
+        boolean hasExpired = history.isEmpty() && current.state().hasEnded();
+        return Published.read(run, hasExpired ? expired().published() : history, type, values);
+    }
+
+    private String reason(StoredRun stopped) {
+        RunStore.Row row = store.index().find(name(), key());
+        String message = row == null || !row.run().id().equals(run.id())
+                ? ""
+                : RunViews.summary(row).message();
+        return message.isEmpty() ? stopped.reason() : stopped.reason() + ": " + message;
+    }
+
+    public StoredRun current() {
+        StoredRun current = store.find(name(), key());
+        return current != null && current.id().equals(run.id())
+                ? current
+                : expired().run();
+    }
+
+    private TestSupport.Ended expired() {
+        TestSupport.Ended ended = engine.tests().expired(run);
+        if (ended == null) {
+            throw missing();
+        }
+        return ended;
+    }
+
+    private WorkflowException missing() {
+        return new WorkflowException(
+                "The run " + key() + " of " + name()
+                        + " does not exist: its start has not committed, or it has expired or been deleted",
+                null);
+    }
+
+    @Override
+    public void cancel() {
+        if (store.cancel(run)) {
+            StoredRun current = current();
+            if (current.state() == RunState.BLOCKED) {
+                store.reset(current, RunState.WAITING, store.now(), "", Integer.MAX_VALUE);
+            }
+            engine.wake(name());
+        }
+    }
+
+    @Override
+    public void retry() {
+        new Operations(store).apply(Action.RETRY, current());
+        engine.wake(name());
+    }
+
+    @Override
+    public void forceRetry() {
+        new Operations(store).retry(current(), true);
+        engine.wake(name());
+    }
+
+    @Override
+    public void abandon() {
+        new Operations(store).apply(Action.ABANDON, current());
+    }
+
+    @Override
+    public void delete() {
+        new Operations(store).apply(Action.DELETE, current());
+    }
+
+    @Override
+    public @Nullable Object await(Duration timeout) {
+        RunOwner.Wait wait = Workers.beginWait();
+        try (wait) {
+            return await(TimeUnit.NANOSECONDS.convert(timeout), false);
+        }
+    }
+
+    /** Waits for the outcome. A plain caller also executes the run whenever it can claim it. */
+    public @Nullable Object await(long timeoutNanos, boolean executes) {
+        long began = System.nanoTime();
+        Simulation simulation = engine.simulation;
+        long nanos = timeoutNanos;
+        if (simulation != null && !executes && known == null) {
+            awaitSimulated(simulation, timeoutNanos);
+            nanos = 0;
+        }
+        Execution.Outcome outcome = known;
+        while (outcome == null) {
+            CountDownLatch released = engine.watch(run);
+            try {
+                StoredRun current = engine.isClosed() ? null : current();
+                if (current != null && !current.isActive()) {
+                    outcome = outcome(current);
+                    break;
+                }
+                long left = nanos - (System.nanoTime() - began);
+                if (current == null || left <= 0 || isStopped()) {
+                    WorkflowException late = RunEnding.unfinished(run, RunState.RUNNING, "", null);
+                    throw timeOfTest() == null ? late : new WorkflowException(late.getMessage() + ADVANCE, null);
+                }
+                Served version = executes ? engine.served.get(current.workflow()) : null;
+                long wait = current.due() - store.now();
+                StoredRun claimed = version == null || wait > 0 ? null : store.claim(name(), key());
+                if (version != null && claimed != null) {
+                    outcome = version.execute(claimed, null, false);
+                } else if (simulation != null) {
+                    boolean unused = simulation.await(
+                            wait > 0 ? TimeUnit.MILLISECONDS.toNanos(wait) : Long.MAX_VALUE,
+                            () -> isStopped() || !current().equals(current));
+                } else if (wait > 0 && skipsSleep(current, wait, left)) {
+                    nanos -= TimeUnit.MILLISECONDS.toNanos(wait);
+                } else if (executes && wait > 0) {
+                    engine.sleep(wait);
+                } else {
+                    boolean unused = released.await(Math.min(left, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
+                }
+            } catch (InterruptedException interrupt) {
+                Thread.currentThread().interrupt();
+                throw RunEnding.unfinished(run, RunState.RUNNING, "", interrupt);
+            } finally {
+                engine.unwatch(released);
+            }
+        }
+        return outcome.get();
+    }
+
+    /** Waits in virtual time until the run has ended or is blocked. A run that is due at the timeout still executes. */
+    private void awaitSimulated(Simulation simulation, long nanos) {
+        BooleanSupplier isOver = () -> isStopped() || !current().isActive();
+        try {
+            if (!isOver.getAsBoolean() && !simulation.await(nanos, isOver) && !simulation.await(0, isOver)) {
+                throw new WorkflowException(
+                        "The run " + key() + " of " + name() + " has not ended within " + Duration.ofNanos(nanos)
+                                + " of virtual time. Send its messages first, or wait longer",
+                        null);
+            }
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+            throw RunEnding.unfinished(run, RunState.RUNNING, "", interrupt);
+        }
+    }
+
+    /** Returns the virtual time of this thread, if the engine adds it to the real time. */
+    private @Nullable Simulation timeOfTest() {
+        Simulation followed = engine.tests().followed();
+        return followed != null && Environment.current().clock().simulation().orElse(null) == followed
+                ? followed
+                : null;
+    }
+
+    /**
+     * Moves the time of a test to the end of a sleep or retry delay, and returns whether it has. A wait for a message
+     * stays, because another thread of the container may be about to send that message.
+     */
+    private boolean skipsSleep(StoredRun current, long millis, long maxNanos) throws InterruptedException {
+        Simulation test = timeOfTest();
+        long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+        return test != null
+                && nanos < maxNanos
+                && !current.reason().startsWith(StoredRun.RECEIVING)
+                && !test.await(nanos, () -> isStopped() || !current().equals(current));
+    }
+
+    private boolean isStopped() {
+        return engine.isClosed() || (served != null && served.isStopping());
+    }
+
+    private Execution.Outcome outcome(StoredRun ended) {
+        if (ended.state() == RunState.BLOCKED || ended.state() == RunState.CANCELLED) {
+            throw RunEnding.unfinished(run, ended.state(), reason(ended), null);
+        }
+        StoredRecord end = store.history(ended).stream()
+                .filter(each -> each.kind() == StoredRecord.Kind.END)
+                .findAny()
+                .orElseGet(() -> expired().last());
+        // The run may have continued in another version.
+        Served version = engine.served.getOrDefault(ended.workflow(), served);
+        if (version == null) {
+            throw new WorkflowException(
+                    "The outcome of the run " + key() + " cannot be read, because " + run.workflow()
+                            + " is not served. Pass its receiver to Workflows.serve",
+                    null);
+        }
+        Values values = version.operation.values;
+        if (end.error().isEmpty()) {
+            return new Execution.Outcome(values.decode(end.payload(), 0), null);
+        }
+        try {
+            return new Execution.Outcome(
+                    null, Failures.decode(end.payload(), 0, values, version.operation.method.getDeclaringClass()));
+        } catch (UncheckedIOException changed) {
+            String message = RunViews.detail(end).message();
+            return new Execution.Outcome(null, new StepFailedException(end.error(), message, changed));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.reknit.workflow.internal.engine;
+
+import dev.reknit.workflow.RunSelection;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.WorkflowRun;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunReader.Query;
+import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
+import dev.reknit.workflow.internal.WorkflowsMXBean.Action;
+import dev.reknit.workflow.internal.operator.RunViews;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@code Workflows.runs}: finds the runs that match a filter in all open stores, and acts on them. */
+public record Selection(
+        List<Engine> engines, String name, @Nullable RunState state, String keyPart, long since)
+        implements RunSelection {
+    @Override
+    public RunSelection named(String workflow) {
+        if (workflow.isEmpty()) {
+            throw StoredClasses.wrongArgument("The name of the workflow is empty. Omit named() to select all");
+        }
+        return new Selection(engines, workflow, state, keyPart, since);
+    }
+
+    @Override
+    public RunSelection inState(RunState wanted) {
+        return new Selection(engines, name, Objects.requireNonNull(wanted), keyPart, since);
+    }
+
+    @Override
+    public RunSelection keyContaining(String part) {
+        return new Selection(engines, name, state, part, since);
+    }
+
+    @Override
+    public RunSelection changedSince(Instant time) {
+        return new Selection(engines, name, state, keyPart, time.toEpochMilli());
+    }
+
+    private Query query(boolean newestFirst) {
+        return new Query(name, state, keyPart, since, false, newestFirst, null);
+    }
+
+    @Override
+    public List<WorkflowRun> list(int limit) {
+        if (limit < 0) {
+            throw StoredClasses.wrongArgument("The limit is " + limit + ". Pass 0 or more");
+        }
+        Query query = query(true);
+        return engines.stream()
+                .flatMap(engine ->
+                        engine.store.index().search(query, limit).stream().map(row -> Map.entry(engine, row.run())))
+                .sorted(Comparator.comparing(each -> RunViews.of(each.getValue()), query.order()))
+                .limit(limit)
+                .<WorkflowRun>map(each -> new RunHandle(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    @Override
+    public long retry() {
+        return apply(Action.RETRY);
+    }
+
+    @Override
+    public long cancel() {
+        return apply(Action.CANCEL);
+    }
+
+    @Override
+    public long abandon() {
+        return apply(Action.ABANDON);
+    }
+
+    @Override
+    public long delete() {
+        return apply(Action.DELETE);
+    }
+
+    private long apply(Action action) {
+        long changed = 0;
+        for (Engine each : engines) {
+            changed +=
+                    new Operations(each.store).applyToAll(action, query(false)).changed();
+            each.wakeAll();
+        }
+        return changed;
+    }
+}

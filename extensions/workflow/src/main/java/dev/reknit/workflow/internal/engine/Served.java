@@ -1,0 +1,170 @@
+package dev.reknit.workflow.internal.engine;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.Host;
+import dev.reknit.workflow.Delivery;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.Halt;
+import dev.reknit.workflow.internal.execution.Operation;
+import dev.reknit.workflow.internal.execution.WorkflowVersion;
+import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.values.Fingerprint;
+import dev.reknit.workflow.internal.values.Misuses;
+import dev.reknit.workflow.internal.values.Values;
+import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A version of a workflow that the application has passed to {@code Workflows.serve}. Begins its runs, executes them,
+ * and sends messages to them. Thread-safe.
+ */
+public final class Served extends WorkflowVersion {
+    private static final Duration CANCELLATION_WAIT = Duration.ofSeconds(10);
+
+    public final Engine engine;
+    final Set<Execution> executions = ConcurrentHashMap.newKeySet();
+    public volatile boolean resumed;
+    volatile boolean closed;
+
+    /** Whether this code has been tried on the runs that were blocked under another version of the code. */
+    volatile boolean triedBlocked;
+
+    private final Object generation = Host.generation();
+
+    public Served(Engine engine, Operation operation, Object receiver) {
+        super(engine, operation, receiver);
+        this.engine = engine;
+    }
+
+    /** Returns whether this process executes the runs of this workflow in the background. */
+    boolean isClaiming() {
+        return engine.settings.executes() && resumed && !isStopping();
+    }
+
+    @Override
+    public boolean isStopping() {
+        return closed || Host.hasStopped(receiver, generation) || ExitHook.isExiting();
+    }
+
+    /**
+     * Begins a run, or finds the existing run with the same key. For a direct call, executes a new run on this thread.
+     */
+    public RunHandle begin(@Nullable Object[] arguments, boolean direct) {
+        boolean execute = direct && engine.settings.executes();
+        String key = operation.key(arguments);
+        byte[] payload = startPayload(arguments);
+        Object[] copy = arguments(payload); // Fails before anything is stored if the arguments cannot be read back.
+        long now = engine.store.now();
+        StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
+        StoredRun fresh =
+                newRun(UUID.randomUUID(), key, execute ? RunState.RUNNING : RunState.WAITING, now, execute ? 1 : 0);
+        Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, false));
+        UUID withoutStart = null;
+        UUID awaited = null;
+        StoredRun replaced = null;
+        while (true) {
+            StoredRun run = insert(replaced, fresh, start);
+            if (run.id().equals(fresh.id())) {
+                if (!execute) {
+                    CallingThread.afterTransaction(() -> engine.wake(run.name()));
+                }
+                return new RunHandle(this, run, execute ? execute(run, start, false) : null);
+            }
+            if (freesKey(run) && !run.equals(replaced)) {
+                replaced = run;
+                continue;
+            }
+            if (freesKey(run) || (!direct && run.cancelled() && !run.state().hasEnded())) {
+                if (run.id().equals(awaited)) {
+                    throw Misuses.stillCancelling(run);
+                }
+                awaited = run.id();
+                awaitEnd(run);
+                continue;
+            }
+            StoredRecord earlier = engine.store.start(run);
+            if (earlier != null) { // If the record is null, the run was purged just now.
+                if (Fingerprint.ofDecoded(arguments(earlier.payload()), operation.values)
+                        != Fingerprint.ofDecoded(copy, operation.values)) {
+                    throw new RefusedCallException("The run " + key + " of " + run.name() + Misuses.KEY_IN_USE);
+                }
+                return new RunHandle(this, run, null);
+            }
+            // The run has no start record, so it is damaged; its execution reports that.
+            if (run.id().equals(withoutStart)) {
+                return new RunHandle(this, run, null);
+            }
+            withoutStart = run.id();
+        }
+    }
+
+    /**
+     * Waits for the end of a cancelled run, because the steps of a new run must not overtake the compensation of the
+     * old run.
+     */
+    private void awaitEnd(StoredRun run) {
+        try {
+            new RunHandle(this, run, null).await(CANCELLATION_WAIT);
+        } catch (Exception outcome) {
+            // The next poll of the store shows the outcome.
+        }
+    }
+
+    /** Sends a message to the run with a key. */
+    public Delivery send(String key, String topic, Object payload, String id) {
+        Values values = operation.valuesOf(payload.getClass());
+        byte[] bytes = Misuses.checking(() -> values.encode(payload));
+        values.decode(bytes, 0); // Fails before anything is stored if the payload cannot be read back.
+        long now = engine.store.now();
+        String name = operation.name();
+        Delivery delivery = engine.store
+                .inbox()
+                .send(new RunStore.Message(
+                        WaitRecords.hash(name, key, topic, id), name, key, topic, now, now + keep, bytes));
+        CallingThread.afterTransaction(() -> engine.messageSent(name, key));
+        return delivery;
+    }
+
+    private StoredRun insert(@Nullable StoredRun replaced, StoredRun run, StoredRecord start) {
+        try {
+            return replaced == null ? engine.store.begin(run, start) : engine.store.replace(replaced, run, start);
+        } catch (RuntimeException unknown) {
+            if (run.state() == RunState.RUNNING) {
+                // The write may have committed.
+                engine.releaseLater(run, new Halt(RunState.RUNNING, run.due(), "", null, null));
+            }
+            throw unknown;
+        }
+    }
+
+    private Object[] arguments(byte[] start) {
+        return (Object[]) operation.values.decodeArray(start, 0)[1];
+    }
+
+    Execution.@Nullable Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
+        Execution first = new Execution(this, run, background);
+        return first.<Execution.@Nullable Outcome>inEitherOrder(each -> execute(each, each == first ? start : null));
+    }
+
+    private Execution.@Nullable Outcome execute(Execution execution, @Nullable StoredRecord start) {
+        executions.add(execution);
+        try {
+            return engine.simulation == null
+                    ? execution.execute(start)
+                    : engine.simulation.inForeground(() -> execution.execute(start));
+        } finally {
+            executions.remove(execution);
+            engine.signal(execution.run);
+        }
+    }
+}

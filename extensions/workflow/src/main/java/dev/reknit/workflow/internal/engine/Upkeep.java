@@ -1,0 +1,189 @@
+package dev.reknit.workflow.internal.engine;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Count;
+import dev.reknit.workflow.internal.RunStore.SlowStep;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.execution.Halt;
+import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.operator.Monitoring;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The periodic tasks of an engine. They have their own thread, because counting reads all retained runs. */
+final class Upkeep {
+    private static final int BATCH = 500;
+    private static final long INTERVAL_MILLIS = 10_000;
+    private static final long SLOW_STEP_MILLIS = 1000;
+
+    /** How long after the latest registration the application is assumed to serve all its workflows. */
+    private static final long STARTUP_MILLIS = 2000;
+
+    private static final long LATE_MILLIS = 60_000;
+
+    /** While this process is idle, each retained run delays the next count by this much, up to a maximum. */
+    private static final long IDLE_MILLIS_PER_RUN = 15;
+
+    private static final long MAX_IDLE_MILLIS = 300_000;
+
+    private final Engine engine;
+    private final RunStore store;
+    private final Monitoring monitoring;
+    private final Runnable runAgain;
+    private final AtomicBoolean starting = new AtomicBoolean();
+    private volatile long startupEnd;
+    private Set<SlowStep> published = Set.of();
+    private volatile boolean active;
+    private long nextPurge;
+    private long nextIdleCount;
+
+    Upkeep(Engine engine, Monitoring monitoring, Runnable runAgain) {
+        this.engine = engine;
+        this.monitoring = monitoring;
+        this.runAgain = runAgain;
+        store = engine.store;
+    }
+
+    void expectMoreWorkflows() {
+        startupEnd = store.now() + STARTUP_MILLIS;
+        starting.set(true);
+    }
+
+    /** Notes that this process has started, executed or changed a run. */
+    void expectOtherCounts() {
+        if (!active) {
+            active = true;
+        }
+    }
+
+    /** Forgets when the tasks are due, because the store's time has been put back. */
+    synchronized void resetTimes() {
+        nextPurge = 0;
+        nextIdleCount = 0;
+    }
+
+    void run() {
+        if (runBatch()) {
+            runAgain.run();
+        }
+    }
+
+    /** Does all that is due, on the calling thread. */
+    void runAll() {
+        boolean more = true;
+        while (more) {
+            more = runBatch();
+        }
+    }
+
+    /** Returns whether more may be due. */
+    private synchronized boolean runBatch() {
+        if (engine.served.isEmpty()) {
+            return false;
+        }
+        boolean hasWoken = store.inbox().wakeReceivers();
+        if (hasWoken) {
+            engine.wakeAll();
+        }
+        long now = store.now();
+        publishSlowSteps(now);
+        boolean started = starting.get() && now >= startupEnd;
+        List<Served> untried = engine.served.values().stream()
+                .filter(each -> each.isClaiming() && !each.triedBlocked)
+                .toList();
+        boolean isUrgent = started || !untried.isEmpty();
+        if (now < nextPurge && !isUrgent) {
+            return hasWoken;
+        }
+        int purged = store.purge(BATCH);
+        if (purged > 0) {
+            expectOtherCounts();
+        }
+        if (Math.max(purged, store.inbox().purge(BATCH)) == BATCH) {
+            return true;
+        }
+        if (isUrgent || active || now >= nextIdleCount) {
+            active = false;
+            nextIdleCount = 0;
+            count(now, started, untried);
+        }
+        nextPurge = now + INTERVAL_MILLIS;
+        return hasWoken;
+    }
+
+    private void count(long now, boolean started, List<Served> untried) {
+        List<Count> counts = monitoring.refresh();
+        for (Count each : counts) {
+            Served version = engine.served.get(each.name() + "#" + each.version());
+            if (version == null) {
+                checkUnserved(each, counts, started);
+            } else if (each.state() == RunState.BLOCKED && version.isClaiming() && !store.isPaused()) {
+                retryMisfits(each, untried.contains(version) ? Long.MAX_VALUE : now);
+            }
+        }
+        untried.forEach(each -> each.triedBlocked = true);
+        if (started) {
+            starting.set(false);
+        }
+        if (counts.stream().noneMatch(each -> each.state() == RunState.BLOCKED)) {
+            long runs = counts.stream().mapToLong(Count::runs).sum();
+            nextIdleCount = now + Math.min(MAX_IDLE_MILLIS, runs * IDLE_MILLIS_PER_RUN);
+        }
+    }
+
+    /**
+     * Reports the unfinished runs of a workflow that is not served. All such runs are reported at startup; later they
+     * are reported only if no other process claims them.
+     */
+    private void checkUnserved(Count count, List<Count> all, boolean started) {
+        boolean late =
+                !starting.get() && count.state() != RunState.BLOCKED && store.now() - count.oldestDue() > LATE_MILLIS;
+        if (!count.state().hasEnded() && (started || late)) {
+            long runs = all.stream()
+                    .filter(each -> each.name().equals(count.name())
+                            && each.version() == count.version()
+                            && !each.state().hasEnded())
+                    .mapToLong(Count::runs)
+                    .sum();
+            monitoring.reportUnserved(count.name(), count.version(), runs);
+        }
+    }
+
+    private void retryMisfits(Count blocked, long dueBy) {
+        String name = blocked.name();
+        List<StoredRun> page =
+                blocked.oldestDue() > dueBy ? List.of() : store.list(name, RunState.BLOCKED, "", "", BATCH);
+        while (!page.isEmpty() && !engine.isClosed()) {
+            for (StoredRun run : page) {
+                if (run.version() == blocked.version()
+                        && run.due() <= dueBy
+                        && Halt.isRetriedAutomatically(run.reason())
+                        && store.reset(run, RunState.WAITING, store.now(), "", RetryRules.ALL_RECORDS)) {
+                    engine.wake(name);
+                }
+            }
+            page = store.list(
+                    name, RunState.BLOCKED, name, page.get(page.size() - 1).key(), BATCH);
+        }
+    }
+
+    private void publishSlowSteps(long now) {
+        Set<SlowStep> slow = engine.served.values().stream()
+                .flatMap(each -> each.executions.stream())
+                .flatMap(each -> Stream.ofNullable(each.step))
+                .filter(each -> now - each.since() >= SLOW_STEP_MILLIS)
+                .collect(Collectors.toUnmodifiableSet());
+        if (!slow.equals(published)) {
+            store.index().publish(slow);
+            published = slow;
+        }
+    }
+
+    void close() {
+        monitoring.close();
+    }
+}

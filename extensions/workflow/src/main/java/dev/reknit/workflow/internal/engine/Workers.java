@@ -1,0 +1,161 @@
+package dev.reknit.workflow.internal.engine;
+
+import dev.reknit.runtime.time.Simulation;
+import dev.reknit.workflow.internal.execution.RunOwner.Wait;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads that execute the runs of one workflow in the background, so that no workflow can starve another. New runs
+ * begin while the number of active runs is below the workflow's limit. A run that waits on its thread does not count as
+ * active, unless the workflow has set the limit itself. After its wait, such a run continues even if no slot is free,
+ * because it may hold a lock that the active runs need. Thread-safe.
+ */
+final class Workers {
+    /**
+     * The maximum number of waiting runs that give up their slots. Any further waiting run keeps its slot, which bounds
+     * the number of threads.
+     */
+    private static final int MAX_WAITING = 1000;
+
+    /** The number of waiting runs up to which a run may keep its thread although it could free it. */
+    private static final int MAX_SPARE = 100;
+
+    /** The pool in which this thread has a slot. */
+    private static final ThreadLocal<@Nullable Workers> CURRENT = new ThreadLocal<>();
+
+    /** Whether runs may be due, so that a claim should be attempted for each free slot. */
+    final AtomicBoolean wanted = new AtomicBoolean();
+
+    private final ThreadPoolExecutor threads;
+    private final Runnable onFreeSlot;
+    private final @Nullable Simulation simulation;
+    private int slots = 1;
+    private boolean strict;
+    private int active;
+    private int waiting;
+
+    Workers(ThreadFactory factory, Runnable onFreeSlot, @Nullable Simulation simulation) {
+        this.simulation = simulation;
+        this.onFreeSlot = onFreeSlot;
+        threads =
+                new ThreadPoolExecutor(1, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), factory);
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Sets the limit, and whether runs that wait on their threads count against it. */
+    synchronized void limit(int runs, boolean includesWaiting) {
+        slots = runs;
+        strict = includesWaiting;
+        count(0, 0);
+    }
+
+    synchronized int free() {
+        return Math.max(0, slots - active);
+    }
+
+    /** Executes a task in a slot. Only one thread calls it, after {@link #free}. */
+    void execute(Runnable task) {
+        count(1, 0);
+        try {
+            Runnable inSlot = () -> run(task);
+            threads.execute(simulation == null ? inSlot : simulation.inBackground(inSlot));
+        } catch (RuntimeException | Error noThread) {
+            count(-1, 0);
+            throw noThread;
+        }
+    }
+
+    private void run(Runnable task) {
+        CURRENT.set(this);
+        try {
+            task.run();
+        } finally {
+            count(-1, 0);
+            leaveSlot();
+        }
+    }
+
+    private void leaveSlot() {
+        CURRENT.remove();
+        if (wanted.get()) {
+            onFreeSlot.run();
+        }
+    }
+
+    /**
+     * Begins a wait. If this thread has a slot, the slot is freed for the duration of the wait, unless waiting runs
+     * count against the limit or too many runs are waiting.
+     */
+    static Wait beginWait() {
+        return beginWait(false);
+    }
+
+    /** Begins a wait. One for a child frees its slot under any limit, because the child may need that slot. */
+    static Wait beginWait(boolean forChild) {
+        Workers pool = CURRENT.get();
+        if (pool == null || !pool.lendSlot(forChild)) {
+            return () -> {};
+        }
+        pool.leaveSlot();
+        return () -> {
+            pool.count(1, -1);
+            CURRENT.set(pool);
+        };
+    }
+
+    /** Returns whether this thread can wait without delaying another run. */
+    static boolean hasSpareThread(boolean forChild) {
+        Workers pool = CURRENT.get();
+        return pool == null || pool.canSpare(forChild);
+    }
+
+    private synchronized boolean canSpare(boolean forChild) {
+        return (!strict || forChild) && waiting < MAX_SPARE;
+    }
+
+    /** Returns the pool of this thread if its workflow has set the limit itself; otherwise null. */
+    static @Nullable Workers currentIfStrict() {
+        Workers pool = CURRENT.get();
+        return pool != null && pool.isStrict() ? pool : null;
+    }
+
+    private synchronized boolean isStrict() {
+        return strict;
+    }
+
+    synchronized boolean isOverfull() {
+        return active > slots;
+    }
+
+    private synchronized boolean lendSlot(boolean forChild) {
+        if ((strict && !forChild) || waiting == MAX_WAITING) {
+            return false;
+        }
+        count(-1, 1);
+        return true;
+    }
+
+    private synchronized void count(int moreActive, int moreWaiting) {
+        active += moreActive;
+        waiting += moreWaiting;
+        threads.setCorePoolSize(Math.max(slots, active) + waiting);
+    }
+
+    /** Returns the number of runs that wait on their threads without a slot. */
+    synchronized int waiting() {
+        return waiting;
+    }
+
+    synchronized boolean isIdle() {
+        return active == 0 && waiting == 0;
+    }
+
+    void shutdown() {
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,91 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.history.Replay;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time and randomness that a workflow method sees, which must be the same in every replay. Both stay fixed between
+ * two steps or waits. After the end of the history, the time is the real time at which the method continues.
+ *
+ * <p>The time is recorded only if the method reads it, and before anything can depend on it. So if a history ends
+ * without such a record, the next execution may choose a new time.
+ */
+final class BodyClock {
+    private final RunStore store;
+    private final Replay history;
+    private final byte[] seed;
+
+    /**
+     * Whether release a733de17 started the run. That release used the time of the latest record, and wrote no separate
+     * record for it.
+     */
+    private final boolean legacy;
+
+    private @Nullable Runnable leave;
+    private int position;
+    private long time;
+    private boolean replayed;
+    private boolean recorded;
+    private boolean read;
+
+    BodyClock(RunStore store, Replay history, byte[] seed, boolean legacy) {
+        this.store = store;
+        this.history = history;
+        this.seed = seed;
+        this.legacy = legacy;
+    }
+
+    /**
+     * Lets the body continue after a position.
+     *
+     * @param latest the time for a replay that finds no record of it
+     * @param afterWait false if a step has just ended, or an earlier execution has begun the body
+     */
+    void enter(int at, long latest, boolean afterWait) {
+        StoredRecord record = history.take(Kind.CLOCK, at);
+        recorded = record != null || !history.isOver() || (legacy && !afterWait && history.isAtStoredEnd());
+        replayed = recorded;
+        time = record != null ? record.time() : recorded ? latest : Math.max(latest, store.now());
+        position = at;
+        read = false;
+        leave = WorkflowBody.enter(time, seed, at);
+    }
+
+    void leave() {
+        if (leave != null) {
+            read = WorkflowBody.hasReadTime();
+            leave.run();
+            leave = null;
+        }
+    }
+
+    /**
+     * Returns the record for the time that the body has read, and marks that time as recorded. Returns null if the body
+     * has not read the time, or the time is already recorded.
+     */
+    @Nullable
+    StoredRecord takeRecord() {
+        if (!read || recorded) {
+            return null;
+        }
+        recorded = true;
+        return new StoredRecord(history.size(), position, Kind.CLOCK, "", time, 0, "", new byte[0]);
+    }
+
+    /**
+     * Returns the time from which a wait is measured. If the body has read the clock, this is the time that it read,
+     * since the body may have computed the length of the wait from that time.
+     */
+    long waitStart() {
+        return read ? time : store.now();
+    }
+
+    /** Returns whether {@link #waitStart} is a time of this execution, rather than a replayed one. */
+    boolean isWaitStartNow() {
+        return !read || !replayed;
+    }
+}

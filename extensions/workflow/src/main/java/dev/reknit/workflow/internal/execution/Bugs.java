@@ -1,0 +1,131 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.values.FailureReport;
+import dev.reknit.workflow.internal.values.Misuses;
+import dev.reknit.workflow.internal.values.ProgrammingErrors;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether an exception from a workflow method is a business failure or a bug. A failure ends the run and
+ * compensates its steps. That is irreversible, so a bug blocks the run instead. After a bug in the method itself, which
+ * has no effects, the run is replayed automatically. After a bug in a step, an operator must retry it.
+ */
+public final class Bugs {
+    private static final int MAX_CAUSES = 20;
+
+    private final Execution execution;
+    private final List<Class<? extends Exception>> failOn;
+
+    /** The exceptions that steps have thrown into the body, with their records. */
+    private final Map<Throwable, StoredRecord> delivered = new IdentityHashMap<>(2);
+
+    private @Nullable StoredRecord latest;
+
+    /** The position of the step whose bug has ended the body; otherwise 0. */
+    private int blockingStep;
+
+    Bugs(Execution execution, Operation workflow) {
+        this.execution = execution;
+        failOn = List.of(workflow.workflow().failOn());
+    }
+
+    /** Notes the outcome of a step. {@code failure} is its exception, or null. */
+    void delivered(StoredRecord outcome, @Nullable Throwable failure) {
+        latest = outcome;
+        if (failure != null) {
+            delivered.put(failure, outcome);
+        }
+    }
+
+    boolean includes(Throwable failure) {
+        if (hasMisuse(failure)) {
+            return true;
+        }
+        return failOn.isEmpty()
+                ? ProgrammingErrors.includes(failure)
+                : failOn.stream().noneMatch(each -> each.isInstance(failure));
+    }
+
+    /** A key in use is no misuse once the application has thrown an exception of its own for it. */
+    private static boolean hasMisuse(Throwable failure) {
+        boolean isHandled = false;
+        for (Throwable each : chain(failure).toList()) {
+            if (Misuses.is(each) && !(isHandled && Misuses.isKeyInUse(each))) {
+                return true;
+            }
+            isHandled |= !ProgrammingErrors.isWrapper(each);
+        }
+        return false;
+    }
+
+    /**
+     * Blocks the run if a bug has ended its body.
+     *
+     * @param hasTimedOut whether a wait for a message has just timed out, so that {@code orElseThrow()} is deliberate
+     */
+    void check(Throwable failure, boolean hasTimedOut) {
+        if (!includes(failure)) {
+            return;
+        }
+        execution.childRetries.retain(failure);
+        String bug = failOn.isEmpty() || hasMisuse(failure)
+                ? " has thrown a programming error"
+                : " has thrown an exception that failOn does not list";
+        Throwable ofStep = fromStep(failure);
+        if (ofStep != null && includes(ofStep)) {
+            StoredRecord step = Objects.requireNonNull(delivered.get(ofStep));
+            blockingStep = step.position();
+            List<String> later = RetryRules.stepsAfter(blockingStep, execution.records());
+            String warning = later.isEmpty()
+                    ? ""
+                    : ", after which the body has called " + String.join(", ", later)
+                            + "; a retry does not reverse that, and must be forced";
+            throw execution.block("the step " + step.name() + bug + warning, failure);
+        }
+        ChildFailure child = execution.childRetries.describe(failure);
+        if (child != null) {
+            throw execution.blockUntilReplayed(child.text(), failure);
+        }
+        if (!(failOn.isEmpty() && hasTimedOut && failure instanceof NoSuchElementException)) {
+            throw execution.misfit("its body" + bug + omissions(), failure);
+        }
+    }
+
+    /** Explains why a handler may have failed on the copy of the exception that the latest step has thrown. */
+    private String omissions() {
+        String fields = latest == null || latest.kind() != Kind.FAILURE ? "" : FailureReport.omittedIn(latest);
+        return latest == null || fields.isEmpty()
+                ? ""
+                : "; the recorded exception of " + latest.name() + " lacks " + fields
+                        + ". If the handler needs that, catch the exception inside the step";
+    }
+
+    public int blockingStep() {
+        return blockingStep;
+    }
+
+    /** Names the step or child that has thrown an exception or one of its causes; empty if none has. */
+    String origin(@Nullable Throwable failure) {
+        StoredRecord step = delivered.get(fromStep(failure));
+        return step != null ? step.name() : execution.childRetries.textOfEnd(failure);
+    }
+
+    private @Nullable Throwable fromStep(@Nullable Throwable failure) {
+        return chain(failure).filter(delivered::containsKey).findFirst().orElse(null);
+    }
+
+    static Stream<Throwable> chain(@Nullable Throwable failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES);
+    }
+}

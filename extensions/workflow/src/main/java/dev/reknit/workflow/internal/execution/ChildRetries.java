@@ -1,0 +1,258 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.FencedException;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.execution.ChildRuns.Child;
+import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.ParentLink;
+import dev.reknit.workflow.internal.history.PatchMarks;
+import dev.reknit.workflow.internal.history.Replay;
+import dev.reknit.workflow.internal.history.RetryRules;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes an operator's retry of a parent on to its failed children. That takes two executions of the parent:
+ *
+ * <ol>
+ *   <li>The first replays the body, because only that shows which failures the current code handles. If a child's
+ *       exception ends the body again, one record lists the next attempt of that child, and of each other failed child
+ *       whose end the body had not seen. The record also sets aside all that has followed the exception.
+ *   <li>The second finds that record where {@code await} would throw. It resumes the children, and waits for them
+ *       again. Resuming is idempotent, so a crash may interrupt it.
+ * </ol>
+ *
+ * <p>A child keeps its id and its finished steps, so it repeats only its failed step, with the same step key.
+ */
+final class ChildRetries {
+    private final Execution execution;
+
+    /** The exceptions that {@code await} has thrown into the body. */
+    private final Map<Throwable, Child<?>> thrown = new IdentityHashMap<>(2);
+
+    ChildRetries(Execution execution) {
+        this.execution = execution;
+    }
+
+    void delivered(Throwable failure, Child<?> child) {
+        thrown.put(failure, child);
+    }
+
+    /** Describes the child that has thrown an exception or one of its causes; null if no child has. */
+    @Nullable
+    ChildFailure describe(@Nullable Throwable failure) {
+        Child<?> child = origin(failure);
+        return child == null ? null : describe(child);
+    }
+
+    private ChildFailure describe(Child<?> child) {
+        return new ChildFailure(child.workflow.name(), child.key, String.join(", ", Replay.stepsIn(handler(child))));
+    }
+
+    /**
+     * Returns the text by which the last record of a failed run names the child to retry. It is empty if the handler has
+     * ended with a failed step or a timeout, because a retry repeats that instead.
+     */
+    String textOfEnd(@Nullable Throwable failure) {
+        Child<?> child = origin(failure);
+        return child == null || RetryRules.finalFailure(handler(child)) >= 0
+                ? ""
+                : describe(child).text();
+    }
+
+    private @Nullable Child<?> origin(@Nullable Throwable failure) {
+        return Bugs.chain(failure)
+                .map(thrown::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the records that have followed the exception of a child. */
+    private List<StoredRecord> handler(Child<?> child) {
+        return execution.history().since(child.thrownAt);
+    }
+
+    /** Halts the first execution of a retry, if a child that can be resumed has ended the body with an exception. */
+    void beginIfRequested(Throwable failure, BodyClock clock) {
+        Child<?> failed = origin(failure);
+        if (failed == null || !execution.isRetried() || !execution.history().isAtStoredEnd()) {
+            return;
+        }
+        StoredRun run = execution.run;
+        String request = PatchMarks.removeFrom(run.reason());
+        execution.checkLive();
+        try {
+            if (!execution.bugs.includes(failure) && execution.needsCompensation()) {
+                return; // The code has changed, so that this failure now compensates the run.
+            }
+            String obstacle = execution.stored(() -> describe(failed)
+                    .whyNotRetried(execution.engine.store(), run, request.equals(RetryRules.FORCED_RETRY)));
+            if (!obstacle.isEmpty()) {
+                execution
+                        .engine
+                        .environment()
+                        .publish(WorkflowCode.WORKFLOW_CHILD_NOT_RETRIED.with(run.name(), run.key(), obstacle));
+                return;
+            }
+            Map<Integer, Integer> attempts = execution.stored(() -> nextAttempts(failed));
+            if (attempts.isEmpty()) {
+                return;
+            }
+            StoredRecord reading = clock.takeRecord();
+            if (reading != null) {
+                execution.written(execution.write(reading, request));
+            }
+            execution.append(record(failed, attempts));
+        } catch (Halt stop) {
+            // The request must outlast an outage of the store.
+            throw stop.state == RunState.RUNNING
+                    ? execution.halt(stop.state, stop.due, request, stop.getCause())
+                    : stop;
+        }
+        throw execution.suspend(0, null);
+    }
+
+    /** Returns the attempts by the positions of their children, beginning with the given one; empty if it has none. */
+    private Map<Integer, Integer> nextAttempts(Child<?> failed) {
+        Map<Integer, Integer> attempts = new LinkedHashMap<>();
+        int next = nextAttempt(failed);
+        if (next > failed.attempt) {
+            attempts.put(failed.position, next);
+            for (Child<?> each : execution.children.unseenBefore(failed)) {
+                // An earlier retry is listed again, because its record may be among those that are set aside.
+                int attempt = nextAttempt(each);
+                if (attempt > 1) {
+                    attempts.put(each.position, attempt);
+                }
+            }
+        }
+        return attempts;
+    }
+
+    /** Returns the current attempt of a child that cannot be resumed. */
+    private int nextAttempt(Child<?> child) {
+        StoredRun run = child.hasResult() ? null : child.find();
+        ParentLink link =
+                run == null ? null : ParentLink.in(execution.engine.store().history(run));
+        return link == null ? child.attempt : link.attempt() + (isResumable(run) ? 1 : 0);
+    }
+
+    private boolean isResumable(@Nullable StoredRun run) {
+        return run != null
+                && run.state() == RunState.FAILED
+                && new ChildFailure(run.name(), run.key(), "")
+                        .obstacle(execution.engine.store(), execution.run)
+                        .isEmpty();
+    }
+
+    private StoredRecord record(Child<?> failed, Map<Integer, Integer> attempts) {
+        int firstSetAside = handler(failed).stream()
+                .filter(each -> each.kind() != Kind.CLOCK)
+                .min(Comparator.comparingInt(StoredRecord::index))
+                .map(StoredRecord::position)
+                .orElse(0);
+        ByteBuffer payload = ByteBuffer.allocate(Integer.BYTES * (1 + 2 * attempts.size()));
+        payload.putInt(firstSetAside);
+        attempts.forEach((position, attempt) -> payload.putInt(position).putInt(attempt));
+        return execution.record(
+                execution.position(),
+                Kind.PATCH,
+                RetryRules.CHILD_RETRY + failed.workflow.name(),
+                0,
+                null,
+                payload.array());
+    }
+
+    /** Applies the next record if it is the retry of a child, and returns whether it is. */
+    boolean replay(Child<?> failed) {
+        StoredRecord record = execution.history().peek();
+        if (record == null || !RetryRules.isChildRetry(record)) {
+            return false;
+        }
+        ByteBuffer attempts = ByteBuffer.wrap(record.payload()).position(Integer.BYTES);
+        if (attempts.getInt(Integer.BYTES) != failed.position) {
+            return false;
+        }
+        execution.replay(execution.nextPosition(), record.name(), null);
+        while (attempts.hasRemaining()) {
+            Child<?> child = execution.children.expect(attempts.getInt(), attempts.getInt());
+            if (execution.isLive() && !execution.isCancelled()) {
+                execution.checkLive();
+                execution.stored(() -> resume(child));
+            }
+        }
+        execution.continueAfterWait(record.time());
+        return true;
+    }
+
+    private boolean resume(Child<?> child) {
+        RunStore store = execution.engine.store();
+        StoredRun parent = execution.run;
+        StoredRun run = child.find();
+        List<StoredRecord> history = run == null ? List.of() : store.history(run);
+        ParentLink link = ParentLink.in(history);
+        long now = execution.now();
+        if (run == null || link == null) {
+            // The child is gone, and counts as abandoned. If it has sent its outcome, this message is a duplicate.
+            store.inbox()
+                    .send(new Message(
+                            child.messageId(), parent.name(), parent.key(), Message.INTERNAL, now, now, new byte[0]));
+        } else if (link.attempt() < child.attempt) {
+            StoredRecord next = new ParentLink(parent.name(), parent.key(), child.attempt)
+                    .toRecord(history.get(1).time());
+            List<StoredRecord> kept = history.subList(2, RetryRules.recordsBeforeFailure(history));
+            store.together(() -> relink(run, next, kept));
+            execution.engine.wake(run.name());
+        }
+        return true;
+    }
+
+    /** Replaces the second record of a failed child, and makes the child due. Only its owner can write records. */
+    private void relink(StoredRun child, StoredRecord link, List<StoredRecord> following) {
+        RunStore store = execution.engine.store();
+        StoredRun owned =
+                store.reset(child, RunState.WAITING, 0, "", 1) ? store.claim(child.name(), child.key()) : null;
+        if (owned == null) { // The child has changed, or the store is paused. The parent's next execution tries again.
+            throw new FencedException(child);
+        }
+        store.record(owned, link, RunState.RUNNING);
+        following.forEach(each -> store.record(owned, each, RunState.RUNNING));
+        store.release(owned, RunState.WAITING, store.now(), RetryRules.RETRY, null);
+    }
+
+    /**
+     * Retains the children that a retry would resume for their {@code keepFailed}. A child with a key is left alone,
+     * because a later parent may need that key.
+     */
+    void retain(Throwable failure) {
+        for (Child<?> each : execution.children.unseenBefore(origin(failure))) {
+            if (!each.workflow.hasKey() && !execution.onlyReplays()) {
+                execution.stored(() -> retain(each));
+            }
+        }
+    }
+
+    private boolean retain(Child<?> child) {
+        RunStore store = execution.engine.store();
+        StoredRun run = child.hasResult() ? null : child.find();
+        List<StoredRecord> history = run != null && isResumable(run) ? store.history(run) : List.of();
+        if (run == null || history.isEmpty()) {
+            return false;
+        }
+        long due = history.get(history.size() - 1).time() + child.keepFailed;
+        return due > run.due() && store.reset(run, RunState.FAILED, due, run.reason(), RetryRules.ALL_RECORDS);
+    }
+}

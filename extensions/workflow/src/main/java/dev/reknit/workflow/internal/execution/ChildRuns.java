@@ -1,0 +1,361 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.workflow.ChildRun;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.WorkflowException;
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.ParentLink;
+import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.values.Failures;
+import dev.reknit.workflow.internal.values.Fingerprint;
+import dev.reknit.workflow.internal.values.Values;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The children of one execution. A child is inserted in the commit of its parent's record, so it starts exactly once.
+ * Its {@link ParentLink} sends a copy of its outcome as a message, so the parent waits as for any message, and does not
+ * depend on the child's retention.
+ */
+public final class ChildRuns {
+    private static final int NEVER = Integer.MAX_VALUE;
+    private static final Method AWAIT = Waits.api(ChildRun.class, "await");
+    private static final Method AWAIT_FIRST =
+            Waits.api(Workflows.class, "awaitFirst", Collection.class, Duration.class);
+
+    private final Execution execution;
+
+    /** The children whose outcome the body has not received, by the ids of their messages. */
+    private final Map<UUID, Child<?>> unfinished = new HashMap<>();
+
+    private final Map<Integer, Child<?>> byPosition = new LinkedHashMap<>();
+
+    /** The outcomes that have arrived since a retry for no known child. The retry may have set its start aside. */
+    private final Map<UUID, StoredRecord> early = new HashMap<>();
+
+    private boolean hasRetried;
+
+    /** Orders the moments at which the body starts a child, or sees its end. */
+    private int moment;
+
+    ChildRuns(Execution execution) {
+        this.execution = execution;
+    }
+
+    /** Implements {@link Workflows#startChild}. */
+    public <T extends @Nullable Object> ChildRun<T> start(Callable<T> lambda) {
+        DeferredCall call = DeferredCall.of(execution, "startChild", lambda);
+        Operation workflow = call.served().operation;
+        String name = ChildFailure.STEP_PREFIX + workflow.name();
+        Fingerprint arguments = Fingerprint.of(call.arguments());
+        execution.allowOtherOrder(name, arguments);
+        StoredRecord setAside = execution.takeSetAside(name, arguments);
+        int position = execution.nextPosition(setAside);
+        StoredRecord record = execution.replay(position, name, arguments);
+        if (record == null && setAside != null) {
+            record = execution.append(execution.copy(setAside));
+        } else if (record == null) {
+            execution.checkCancel();
+            record = insert(call, position, name, arguments);
+        } else if (record.kind() == Kind.CANCEL) {
+            throw execution.cancel();
+        }
+        Object[] identity = Values.PLAIN.decodeArray(record.payload(), Fingerprint.BYTES);
+        Child<T> child = new Child<>(call.served(), (UUID) identity[0], (String) identity[1], position);
+        byPosition.put(position, child);
+        child.expectOutcome();
+        execution.continueAfterStep(record, null);
+        return child;
+    }
+
+    private StoredRecord insert(DeferredCall call, int position, String name, Fingerprint arguments) {
+        execution.checkLive();
+        execution.checkOutcome(null);
+        WorkflowVersion served = call.served();
+        RunStore store = execution.engine.store();
+        long now = execution.now();
+        // A parent that is restored from a backup starts the same child again, whose steps then have the same keys.
+        UUID id = WaitRecords.hash(execution.run.id().toString(), Integer.toString(position), name);
+        String key = served.operation.hasKey() ? call.key(execution) : id.toString();
+        // This process owns the child within the commit, so that it can append the link.
+        StoredRun child = served.newRun(id, key, RunState.RUNNING, now, 0);
+        StoredRecord start = new StoredRecord(0, 0, Kind.START, "", now, 0, "", call.encode(execution));
+        StoredRecord link = new ParentLink(execution.run.name(), execution.run.key(), 1).toRecord(now);
+        byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});
+        StoredRecord record = execution.record(position, Kind.RESULT, name, 0, null, arguments.followedBy(identity));
+        execution.appendTogether(record, append -> {
+            StoredRun holder = begin(child, start);
+            if (served.freesKey(holder)) {
+                holder = store.replace(holder, child, start);
+            }
+            if (!holder.id().equals(child.id())) {
+                throw new RefusedCallException("the key " + child.key() + " of its child " + child.name()
+                        + " is in use; delete that run after its end, and give each child a key of its own, or none");
+            }
+            append.run(); // Precedes the release, so that a folder store locks its shards in ascending order.
+            store.release(child, RunState.WAITING, now, "", link);
+        });
+        execution.engine.wake(child.name());
+        return record;
+    }
+
+    private StoredRun begin(StoredRun child, StoredRecord start) {
+        try {
+            return execution.engine.store().begin(child, start);
+        } catch (IllegalArgumentException unstorableKey) {
+            throw new RefusedCallException(String.valueOf(unstorableKey.getMessage()));
+        }
+    }
+
+    /** Implements {@link Workflows#awaitFirst}. */
+    public <C extends ChildRun<?>> Optional<C> awaitFirst(Collection<C> given, Duration timeout) {
+        List<C> children = List.copyOf(given);
+        if (children.isEmpty()) {
+            throw StoredClasses.wrongArgument("Workflows.awaitFirst has no child to wait for. Pass at least one");
+        }
+        Optional<C> first = firstEnded(children);
+        if (first.isEmpty()) {
+            long due = execution.waits.recordDeadline(timeout);
+            while (first.isEmpty() && receive(due, AWAIT_FIRST, children)) {
+                first = firstEnded(children);
+            }
+        }
+        first.ifPresent(each -> own(each).noteSeen());
+        return first;
+    }
+
+    private <C extends ChildRun<?>> Optional<C> firstEnded(List<C> children) {
+        return children.stream()
+                .filter(each -> own(each).report != null)
+                .min(Comparator.comparingInt(
+                        each -> Objects.requireNonNull(own(each).report).index()));
+    }
+
+    private Child<?> own(ChildRun<?> run) {
+        if (run instanceof Child<?> child && child.parent() == Execution.current()) {
+            return child;
+        }
+        throw StoredClasses.wrongPlace("The child " + run.key()
+                + " is awaited outside of the body that has started it. Await it there, between steps");
+    }
+
+    /** Receives the outcome of any child, and returns false instead at the due time. */
+    private boolean receive(long due, Method called, List<? extends ChildRun<?>> awaited) {
+        String labels = RunViews.labels(
+                awaited.stream().map(this::own).map(each -> new RunReader.Awaited(each.workflow.name(), each.key)));
+        StoredRecord record = execution.waits.receiveOutcome(due, called, labels);
+        if (record.kind() != Kind.MESSAGE) {
+            return false;
+        }
+        // The message may also be of an earlier attempt, or of a child from before a continuation.
+        UUID id = Objects.requireNonNull(WaitRecords.messageId(record.payload()));
+        Child<?> child = unfinished.remove(id);
+        if (child != null) {
+            child.report = record;
+        } else if (hasRetried) {
+            early.put(id, record);
+        }
+        return true;
+    }
+
+    boolean hasUnreceivedOutcome() {
+        return !unfinished.isEmpty();
+    }
+
+    boolean hasStarted() {
+        return !byPosition.isEmpty();
+    }
+
+    /** Lets the body wait for an attempt of the child at a position, and returns that child. */
+    Child<?> expect(int position, int attempt) {
+        Child<?> child = Objects.requireNonNull(byPosition.get(position));
+        hasRetried = true;
+        if (child.attempt != attempt) {
+            unfinished.remove(child.messageId());
+            child.attempt = attempt;
+            child.expectOutcome();
+        }
+        return child;
+    }
+
+    /**
+     * Returns a failed child, and the children that the body had started, without seeing their end, when it got that
+     * child's exception. For null, returns those whose end it has not seen so far.
+     */
+    List<Child<?>> unseenBefore(@Nullable Child<?> failed) {
+        int limit = failed == null ? NEVER : failed.thrown;
+        return byPosition.values().stream()
+                .filter(each -> each == failed || (each.started < limit && each.seen >= limit))
+                .toList();
+    }
+
+    /** Returns whether a failure of the run has to cancel a child, or the history has begun to do so. */
+    boolean needCancellation() {
+        if (unfinished.isEmpty() || !execution.isLive()) {
+            return !unfinished.isEmpty();
+        }
+        execution.checkLive();
+        return execution.stored(() -> unfinished.values().stream()
+                .map(Child::find)
+                .anyMatch(run -> run != null && !run.state().hasEnded()));
+    }
+
+    /** Requests the cancellation of the unfinished children, newest first, and records that as their compensation. */
+    void cancelUnfinished() {
+        List<Child<?>> children = new ArrayList<>(unfinished.values());
+        children.sort(Comparator.comparingInt(each -> -each.position));
+        for (Child<?> child : children) {
+            String name = ChildFailure.STEP_PREFIX + child.workflow.name();
+            if (execution.replay(-child.position, name, null) == null) {
+                execution.checkLive();
+                execution.stored(() -> cancel(child));
+                execution.append(execution.record(-child.position, Kind.RESULT, name, 0, null, new byte[0]));
+            }
+        }
+    }
+
+    private boolean cancel(Child<?> child) {
+        StoredRun run = child.find();
+        if (run != null && !run.state().hasEnded()) {
+            try {
+                execution.engine.cancel(run);
+            } catch (WorkflowException expired) {
+                // The child has ended and expired meanwhile.
+            }
+        }
+        return true;
+    }
+
+    /** A child as this execution of its parent knows it. */
+    final class Child<T extends @Nullable Object> implements ChildRun<T> {
+        final Operation workflow;
+        final String key;
+        final int position;
+        final long keepFailed;
+        int attempt = 1;
+
+        /** The value of {@code Replay.passed} when {@link #await} first threw. */
+        int thrownAt;
+
+        private final UUID id;
+
+        // The moments at which the body has started it, first seen its end, and first got its exception.
+        private final int started = ++moment;
+        private int seen;
+        private int thrown;
+
+        @Nullable
+        StoredRecord report;
+
+        Child(WorkflowVersion served, UUID id, String key, int position) {
+            this.workflow = served.operation;
+            this.keepFailed = served.keepFailed;
+            this.id = id;
+            this.key = key;
+            this.position = position;
+        }
+
+        private void expectOutcome() {
+            seen = NEVER;
+            thrown = NEVER;
+            report = early.remove(messageId());
+            if (report == null) {
+                unfinished.put(messageId(), this);
+            }
+        }
+
+        private void noteSeen() {
+            seen = Math.min(seen, ++moment);
+        }
+
+        UUID messageId() {
+            return ParentLink.messageId(id, attempt);
+        }
+
+        /** Reads its run; null if that has expired or was deleted. */
+        @Nullable
+        StoredRun find() {
+            StoredRun run = execution.engine.store().find(workflow.name(), key);
+            return run != null && run.id().equals(id) ? run : null;
+        }
+
+        boolean hasResult() {
+            return report != null
+                    && report.payload().length > WaitRecords.ID_BYTES
+                    && report.payload()[WaitRecords.ID_BYTES] != ParentLink.FAILED;
+        }
+
+        Execution parent() {
+            return execution;
+        }
+
+        @Override
+        public String key() {
+            return key;
+        }
+
+        @Override
+        @SuppressWarnings({"unchecked", "NullAway"}) // The lambda has returned the result of this workflow.
+        public T await() {
+            own(this);
+            execution.checkHalt();
+            do {
+                while (report == null) {
+                    boolean unused = receive(execution.now() + Execution.FOREVER_MILLIS, AWAIT, List.of(this));
+                }
+            } while (execution.childRetries.replay(this));
+            noteSeen();
+            Execution.Outcome outcome = outcome(report);
+            if (outcome.failure() != null) {
+                if (thrown == NEVER) {
+                    thrown = moment;
+                    thrownAt = execution.history().passed();
+                }
+                execution.childRetries.delivered(outcome.failure(), this);
+            }
+            return (T) outcome.get();
+        }
+
+        private Execution.Outcome outcome(StoredRecord record) {
+            int from = WaitRecords.ID_BYTES + 1;
+            if (record.payload().length < from) {
+                String message = "The child " + key + " of " + workflow.name() + " was cancelled or abandoned";
+                return new Execution.Outcome(null, new WorkflowException(message, null));
+            }
+            try {
+                if (record.payload()[WaitRecords.ID_BYTES] == ParentLink.FAILED) {
+                    Class<?> owner = workflow.method.getDeclaringClass();
+                    return new Execution.Outcome(null, Failures.decode(record.payload(), from, workflow.values, owner));
+                }
+                execution.noteReceived(workflow.values, record, from);
+                Object value = workflow.values.decode(record.payload(), from);
+                return new Execution.Outcome(
+                        GuardedMethod.boxed(workflow.method.getReturnType()).cast(value), null);
+            } catch (RuntimeException unreadable) {
+                throw execution.misfit("the outcome of its child " + workflow.name() + " cannot be read", unreadable);
+            }
+        }
+    }
+}

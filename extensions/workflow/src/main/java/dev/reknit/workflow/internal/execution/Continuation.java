@@ -1,0 +1,164 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.ParentLink;
+import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.Replay;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@code Workflows.continueWith}, which restarts the workflow method with new arguments and a fresh history.
+ * The run keeps its row and id, so its callers, its parent, its senders and a requested cancellation are not affected.
+ * It also keeps its start record, with which further calls of its key are compared. One commit replaces the other
+ * records by one with the new arguments, and marks the received messages as consumed. The numbering of steps continues,
+ * so no step key recurs.
+ *
+ * <p>The new record has the kind {@code PATCH}, so a release without this feature leaves the run to other processes.
+ */
+public final class Continuation {
+    private static final String NAME = "continuation";
+
+    /** The epoch of the continuation, and the number of records before it, precede the arguments in the payload. */
+    private static final int HEADER_BYTES = 2 * Long.BYTES;
+
+    private static final int MAX_POSITION = 2_000_000_000;
+
+    private final Execution execution;
+    private @Nullable StoredRecord latest;
+    private @Nullable Requested requested;
+
+    private record Requested(int version, int position, ByteBuffer payload) {}
+
+    Continuation(Execution execution) {
+        this.execution = execution;
+    }
+
+    /** Consumes the records that stand between the start record and those of the body. */
+    void enter(Replay history) {
+        for (StoredRecord each = history.peek(); each != null; each = history.peek()) {
+            if (each.kind() == Kind.PATCH && each.name().equals(NAME)) {
+                latest = each;
+            } else if (!ParentLink.is(each) && !(Published.is(each) && each.position() == 0)) {
+                return;
+            }
+            history.advance();
+        }
+    }
+
+    /** Returns the record that has the current arguments, in the format of a start record. */
+    StoredRecord start(Replay history) {
+        return latest == null ? history.start() : latest;
+    }
+
+    /** Returns where the arguments begin in the payload of {@link #start}. */
+    int startOffset() {
+        return latest == null ? 0 : HEADER_BYTES;
+    }
+
+    /** Returns the epoch in which the history began. */
+    long firstEpoch() {
+        return latest == null ? 0 : ByteBuffer.wrap(latest.payload()).getLong();
+    }
+
+    /** Returns the number of records in the earlier histories. */
+    public long earlierRecords() {
+        return latest == null ? 0 : ByteBuffer.wrap(latest.payload()).getLong(Long.BYTES);
+    }
+
+    /** Implements {@link Workflows#continueWith}: returns the halt that unwinds the body, and writes nothing yet. */
+    public Halt request(Workflows.Call lambda) {
+        DeferredCall call = DeferredCall.of(execution, "continueWith", () -> {
+            lambda.run();
+            return null;
+        });
+        int position = execution.nextPosition();
+        if (execution.replay(position, NAME, null) != null) { // Only a cancellation matches.
+            throw execution.cancel();
+        }
+        execution.checkLive();
+        execution.checkCancel();
+        Operation next = call.served().operation;
+        StoredRun run = execution.run;
+        if (!next.name().equals(run.name())
+                || (next.hasKey() && !call.key(execution).equals(run.key()))) {
+            throw execution.misfit("it continues with another workflow or key; use Workflows.startChild", null);
+        }
+        if (position > MAX_POSITION) {
+            throw execution.misfit("it has made over " + MAX_POSITION + " calls; start a new run instead", null);
+        }
+        byte[] arguments = call.encode(execution);
+        ByteBuffer payload = ByteBuffer.allocate(HEADER_BYTES + arguments.length)
+                .putLong(run.epoch())
+                .putLong(earlierRecords() + execution.records().size() + 1)
+                .put(arguments);
+        requested = new Requested(next.workflow().version(), position, payload);
+        return execution.halt(RunState.WAITING, execution.now(), "", null);
+    }
+
+    /** Blocks the run if the body goes on after its request, since that step or wait would be skipped silently. */
+    void checkNotRequested() {
+        if (requested != null) {
+            requested = null;
+            throw execution.misfit(
+                    "it goes on after Workflows.continueWith; call that outside of try-finally and catch (Throwable)",
+                    null);
+        }
+    }
+
+    /** Once the body has been left, commits the continuation and releases the run. Returns false if none is requested. */
+    boolean commitIfRequested() {
+        Requested next = requested;
+        if (next == null) {
+            return false;
+        }
+        requested = null;
+        StoredRun run = execution.run;
+        RunStore store = execution.engine.store();
+        long now = execution.now();
+        List<StoredRecord> records = execution.records();
+        int kept = ParentLink.in(records) == null ? 1 : 2;
+        int count = latest == null ? 1 : latest.attempt() + 1;
+        StoredRecord first =
+                new StoredRecord(kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());
+        StoredRecord published = Published.carriedOver(records, kept + 1);
+        Set<UUID> retired = execution.stored(this::obsoleteMessages);
+        int index = records.size();
+        execution.patches.setBetweenSteps(true);
+        String reason = execution.patches.reason(null);
+        execution.announce(index, false);
+        execution.stored(() -> {
+            store.together(() -> {
+                store.truncate(run, next.version, kept, retired);
+                store.record(run, first, RunState.RUNNING);
+                store.release(run, RunState.WAITING, now, reason, published);
+            });
+            return true;
+        });
+        execution.engine.progressed(run);
+        execution.engine.wake(run.name());
+        execution.announce(index, true);
+        return true;
+    }
+
+    /** Returns the ids of the received messages, and of the outcomes of children that the body has not awaited. */
+    private Set<UUID> obsoleteMessages() {
+        Set<UUID> ids = new HashSet<>(execution.waits.received());
+        if (execution.children.hasStarted()) {
+            execution.engine.store().inbox().list(execution.run.name(), execution.run.key()).stream()
+                    .filter(Message::isInternal)
+                    .forEach(each -> ids.add(each.id()));
+        }
+        return ids;
+    }
+}

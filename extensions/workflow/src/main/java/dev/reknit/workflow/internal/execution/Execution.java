@@ -1,0 +1,689 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.FencedException;
+import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.history.PatchMarks;
+import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.Replay;
+import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.store.CommitFailures;
+import dev.reknit.workflow.internal.values.Fingerprint;
+import dev.reknit.workflow.internal.values.Values;
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a workflow method, the <em>body</em>, once on one thread, for a run that this process owns. While the run's
+ * history has records, they answer the body's steps and waits; after that, new records are appended. A {@link Halt}
+ * stops the body early. {@link RunEnding} then ends or releases the run.
+ */
+public final class Execution {
+    /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
+    static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
+
+    static final long STORE_RETRY_MILLIS = 1000;
+
+    private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
+    private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
+    private static final int MAX_CLAIMS = 5;
+
+    private static final int MAX_RESUMPTIONS = 10_000;
+    static final byte[] EMPTY = {};
+    private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
+
+    static {
+        Values.keepOrderIf(Execution::keepsOrder);
+    }
+
+    public final StoredRun run;
+    public final Deque<Undo> undos = new ArrayDeque<>();
+    final RunOwner engine;
+    public final Waits waits;
+    public final Patches patches;
+    public final Bugs bugs;
+    public final TestSupport.Mocks mocks;
+    final Operation workflow;
+    public final ChildRuns children = new ChildRuns(this);
+    final ChildRetries childRetries = new ChildRetries(this);
+    public final Continuation continuation = new Continuation(this);
+
+    /** Collects the calls of workflows while a lambda of the body is evaluated for them; otherwise null. */
+    public @Nullable List<DeferredCall> deferred;
+
+    /** The step whose attempt is executing. */
+    public volatile RunStore.@Nullable SlowStep step;
+
+    final WorkflowVersion served;
+    final boolean background;
+
+    private final RunEnding ending;
+    private final ReceivedValues received = new ReceivedValues();
+
+    private Replay history = new Replay(List.of());
+    private @Nullable BodyClock clock;
+    private int position;
+
+    /** False to let the records in recorded values copy their sets and maps as in earlier releases, in no fixed order. */
+    private boolean keepsOrder = true;
+
+    private boolean entering;
+    private boolean undoing;
+    private boolean cancelled;
+    private volatile @Nullable Halt halt;
+
+    /**
+     * A record that the store has failed to write. It is written with the release, so that its step is not repeated.
+     */
+    private @Nullable StoredRecord unwritten;
+
+    /** Whether this execution stops at the end of the history, before any wait, step or write. */
+    private boolean onlyReplays;
+
+    /** A compensation that has to be executed if the run fails. */
+    public record Undo(
+            int position, Method method, @Nullable Object self, List<@Nullable Object> arguments) {
+        /** The position of a step that a mock has answered, which has no record. */
+        public static final int UNRECORDED = 0;
+    }
+
+    /** The result of a workflow body: its return value or its exception. */
+    public record Outcome(@Nullable Object value, @Nullable Throwable failure) {
+        public @Nullable Object get() {
+            if (failure != null) {
+                throw CallingThread.<RuntimeException>rethrow(failure);
+            }
+            return value;
+        }
+    }
+
+    /** The execution that has replayed a saved history, and the reason why it has stopped. */
+    public record Verified(Execution execution, Halt stop) {}
+
+    public Execution(WorkflowVersion served, StoredRun run, boolean background) {
+        this.served = served;
+        this.run = run;
+        this.background = background;
+        engine = served.owner;
+        workflow = served.operation;
+        cancelled = run.cancelled();
+        waits = new Waits(this, workflow);
+        patches = new Patches(this, served.patchMark);
+        bugs = new Bugs(this, workflow);
+        mocks = served.mocks.apply(this);
+        ending = new RunEnding(this);
+    }
+
+    /** Returns the execution of this thread; null outside of runs and within steps. */
+    public static @Nullable Execution current() {
+        return CURRENT.get();
+    }
+
+    /**
+     * Executes until the run ends or halts.
+     *
+     * @param start the first record if the run is new
+     * @return the outcome for the caller; null if the outcome has to be read from the store
+     */
+    public @Nullable Outcome execute(@Nullable StoredRecord start) {
+        CURRENT.set(this);
+        Runnable leaveLog = served.logContext.enter(run);
+        try {
+            if (start != null) {
+                announce(0, true);
+            }
+            history = new Replay(
+                    start != null ? List.of(start) : stored(() -> engine.store().history(run)));
+            continuation.enter(history);
+            checkProgress();
+            StoredRecord block = history.lastBlock();
+            Optional.ofNullable(history.last()).ifPresent(patches::continueAfter);
+            if (block != null && block.position() != 0 && isRetried() && !cancelled) {
+                history = history.followedBy(append(record(block.position(), Kind.RETRY, "", 0, null, EMPTY)));
+                continuation.enter(history);
+            }
+            return ending.end(body());
+        } catch (Halt stop) {
+            return needsOtherOrder() ? null : ending.release(stop);
+        } catch (Throwable broken) {
+            return ending.release(block("it cannot be executed", broken));
+        } finally {
+            leaveLog.run();
+            CURRENT.remove();
+        }
+    }
+
+    /**
+     * Replays the history of an unfinished run, and returns the reason why the replay stopped. Executes no step, and
+     * writes nothing.
+     */
+    public Verified verify(List<StoredRecord> saved) {
+        return inEitherOrder(each -> new Verified(each, each.replayOnly(saved)));
+    }
+
+    private Halt replayOnly(List<StoredRecord> saved) {
+        CURRENT.set(this);
+        onlyReplays = true;
+        history = new Replay(saved);
+        continuation.enter(history);
+        try {
+            ending.end(body());
+            throw new IllegalStateException("a replay has written the end of its run");
+        } catch (Halt stop) {
+            return stop;
+        } catch (Throwable broken) {
+            return block("it cannot be executed", broken);
+        } finally {
+            CURRENT.remove();
+        }
+    }
+
+    /** Returns whether the values that this thread decodes keep their recorded order in the copies of records. */
+    private static boolean keepsOrder() {
+        Execution execution = current();
+        return execution != null && execution.keepsOrder;
+    }
+
+    /**
+     * Returns whether the replay has stopped at steps that an earlier release may have called in another order. The run
+     * is then not released, but executed again by {@link #inEitherOrder}.
+     */
+    private boolean needsOtherOrder() {
+        Halt stop = halt;
+        return keepsOrder
+                && stop != null
+                && stop.reason.startsWith(Halt.MISFIT + Halt.MISMATCH)
+                && received.hasUnorderedTable();
+    }
+
+    /** Makes a pass, and repeats it if necessary with sets and maps in the order of earlier releases. */
+    public <T extends @Nullable Object> T inEitherOrder(Function<Execution, T> pass) {
+        T result = pass.apply(this);
+        if (!needsOtherOrder()) {
+            return result;
+        }
+        Execution other = new Execution(served, run, background);
+        other.keepsOrder = false;
+        return pass.apply(other);
+    }
+
+    private void checkProgress() {
+        if (run.claims() > MAX_CLAIMS) {
+            throw block("its process ended " + MAX_CLAIMS + " times without progress", null);
+        }
+        long resumptions = Math.min(run.epoch() - continuation.firstEpoch(), history.size());
+        if (resumptions > MAX_RESUMPTIONS && !cancelled) {
+            throw block(
+                    "it was resumed over " + MAX_RESUMPTIONS + " times; let a loop call Workflows.continueWith", null);
+        }
+        if (resumptions == MAX_RESUMPTIONS / 10) {
+            engine.environment()
+                    .publish(WorkflowCode.WORKFLOW_REPLAYED_OFTEN.with(run.name(), run.key(), MAX_RESUMPTIONS));
+        }
+    }
+
+    private Outcome body() {
+        StoredRecord first = continuation.start(history);
+        Object[] start;
+        try {
+            start = workflow.values.decodeArray(first.payload(), continuation.startOffset());
+        } catch (RuntimeException unreadable) {
+            throw misfit("its arguments cannot be read", unreadable);
+        }
+        clock = new BodyClock(engine.store(), history, (byte[]) start[0], start.length < WorkflowVersion.START_PARTS);
+        noteReceived(workflow.values, first, continuation.startOffset());
+        entering = true;
+        clock.enter(0, first.time(), run.epoch() <= 1);
+        try {
+            return new Outcome(workflow.invoke(served.receiver, (Object[]) start[1]), null);
+        } catch (Throwable failure) {
+            if (entering) {
+                throw misfit("its arguments do not suit " + workflow.method, failure);
+            }
+            return new Outcome(null, failure);
+        } finally {
+            leaveBody();
+        }
+    }
+
+    boolean needsCompensation() {
+        return !undos.isEmpty() || children.needCancellation();
+    }
+
+    /** Implements {@link dev.reknit.workflow.Workflows#publish}. */
+    public void publish(Object value) {
+        int before = position;
+        int at = nextPosition();
+        waits.carryTimeout(before, at);
+        StoredRecord record = replay(at, Published.NAME, null);
+        if (record == null) {
+            byte[] payload;
+            try {
+                payload = Published.encode(workflow.valuesOf(value.getClass()), value);
+            } catch (RuntimeException unsaveable) {
+                throw misfit("its " + Published.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
+            }
+            record = append(record(at, Kind.PATCH, Published.NAME, 0, null, payload));
+        } else if (record.kind() == Kind.CANCEL) {
+            throw cancel();
+        }
+        continueAfterWait(record.time());
+    }
+
+    /** Returns true for the engine's own call of the workflow method. */
+    public boolean takeEntry() {
+        boolean first = entering;
+        entering = false;
+        return first;
+    }
+
+    /** Lets the body continue after a step. {@code failure} is the exception that the step threw, or null. */
+    void continueAfterStep(StoredRecord outcome, @Nullable Throwable failure) {
+        bugs.delivered(outcome, failure);
+        clock().enter(history.placeOf(position), outcome.time(), false);
+    }
+
+    void continueAfterWait(long end) {
+        clock().enter(position, end, true);
+    }
+
+    void leaveBody() {
+        if (clock != null) {
+            clock.leave();
+        }
+    }
+
+    void recordClock() {
+        StoredRecord reading = clock().takeRecord();
+        if (reading != null) {
+            append(reading);
+        }
+    }
+
+    public void enterStep() {
+        CURRENT.set(null);
+        patches.setBetweenSteps(false);
+    }
+
+    public void leaveStep() {
+        CURRENT.set(this);
+    }
+
+    /** Notes that the body receives the value at an offset in the payload of a record. */
+    void noteReceived(Values encoding, StoredRecord record, int from) {
+        if (!history.isOver()) {
+            received.add(encoding, record, from);
+        }
+    }
+
+    /** Finds the records of a call that comes out of turn, if a value of the run has no fixed order. */
+    void allowOtherOrder(String name, Fingerprint arguments) {
+        if (!undoing && history.expectsOtherStep(name, arguments) && received.hasUnorderedTable()) {
+            history.bringForward(name, arguments);
+        }
+    }
+
+    /** Returns the outcome of a call of a step from before an operator's retry; null if there is none. */
+    @Nullable
+    StoredRecord takeSetAside(String name, Fingerprint arguments) {
+        return undoing ? null : history.takeSetAside(name, arguments);
+    }
+
+    List<StoredRecord> records() {
+        return history.records();
+    }
+
+    public Replay history() {
+        return history;
+    }
+
+    public int position() {
+        return position;
+    }
+
+    void moveTo(int next) {
+        position = next;
+    }
+
+    int nextPosition() {
+        return nextPosition(null);
+    }
+
+    /** Leaves the body for a step or wait, and returns its position. A call that was set aside keeps its position. */
+    int nextPosition(@Nullable StoredRecord setAside) {
+        continuation.checkNotRequested();
+        checkHalt();
+        leaveBody();
+        if (UndoLog.current() != null || CallingThread.inTransaction()) {
+            throw block("it calls a step within a transaction or checkpointed call; begin that inside the step", null);
+        }
+        recordClock();
+        if (!undoing) {
+            position = setAside != null ? setAside.position() : history.nextPosition();
+        }
+        return position;
+    }
+
+    /** Consumes the next record, which must belong to the given call; null at the end of the history. */
+    @Nullable
+    StoredRecord replay(int at, String name, @Nullable Fingerprint arguments) {
+        StoredRecord record = history.peek();
+        if (record == null) {
+            return null;
+        }
+        boolean cancel = record.kind() == Kind.CANCEL;
+        if (record.position() != at || !(cancel || record.name().equals(name))) {
+            throw mismatch(name);
+        }
+        if (!cancel && arguments != null && !arguments.matches(record.payload())) {
+            throw mismatch(name + " with other arguments");
+        }
+        history.advance();
+        return record;
+    }
+
+    Halt mismatch(String found) {
+        StoredRecord record = Objects.requireNonNull(history.peek());
+        if (record.kind() != Kind.PATCH) {
+            String remedy = received.hasUnorderedTable()
+                    ? "; a set or map of the run has another order in each process, so a restart may help. If the code has changed, restore it"
+                    : "; restore the old code, and put the change under Workflows.patched or into another version";
+            return misfit(
+                    Halt.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches "
+                            + found
+                            + remedy,
+                    null);
+        }
+        String problem = Halt.MISMATCH + "the " + record.name() + ", which the code lacks; deploy code that has it";
+        boolean mayHandOver =
+                !onlyReplays && engine.store().isShared() && history.sameBlock(Halt.MISFIT + problem) == null;
+        Halt handover = mayHandOver ? patches.handOver() : null;
+        return handover != null ? handover : misfit(problem, null);
+    }
+
+    /** Returns whether an earlier execution may have begun the next step without recording its outcome. */
+    boolean mayHaveBegunStep() {
+        return history.isAtStoredEnd() && run.epoch() > 1;
+    }
+
+    /** Returns whether this execution results from an operator's request to retry the run. */
+    public boolean isRetried() {
+        String reason = PatchMarks.removeFrom(run.reason());
+        return reason.equals(RetryRules.RETRY) || reason.equals(RetryRules.FORCED_RETRY);
+    }
+
+    /** Returns whether the whole history has been replayed. */
+    public boolean isLive() {
+        return history.isOver();
+    }
+
+    boolean isNext(Kind kind, String name) {
+        StoredRecord next = history.peek();
+        return next != null && next.kind() == kind && next.name().equals(name);
+    }
+
+    /** Returns whether the next record is a further attempt at a position. */
+    boolean continuesAt(int at) {
+        StoredRecord next = history.peek();
+        return next != null && next.position() == at && next.kind() != Kind.CANCEL;
+    }
+
+    boolean isUndoing() {
+        return undoing;
+    }
+
+    void beginUndo() {
+        undoing = true;
+    }
+
+    BodyClock clock() {
+        return Objects.requireNonNull(clock);
+    }
+
+    long waitStart() {
+        return clock().waitStart();
+    }
+
+    boolean isWaitStartNow() {
+        return clock().isWaitStartNow();
+    }
+
+    /** Rereads whether the run is cancelled, and halts if the run has another owner. */
+    void refresh() {
+        cancelled = stored(this::findOwned)
+                .orElseThrow(() -> suspend(0, new FencedException(run)))
+                .cancelled();
+    }
+
+    /** Reads whether the current step is no longer wanted. Any thread of the step may call it. */
+    boolean isStepUnwanted() {
+        return findOwned().map(each -> each.cancelled() && !undoing).orElse(true);
+    }
+
+    private Optional<StoredRun> findOwned() {
+        return Optional.ofNullable(engine.store().find(run.name(), run.key()))
+                .filter(each -> each.id().equals(run.id()) && each.epoch() == run.epoch());
+    }
+
+    boolean onlyReplays() {
+        return onlyReplays;
+    }
+
+    public void checkLive() {
+        if (onlyReplays) {
+            throw suspend(0, null);
+        }
+    }
+
+    boolean isCancelled() {
+        return cancelled && !undoing;
+    }
+
+    /**
+     * Cancels the body here if the history records a cancellation at this position, or if the history has ended and
+     * cancellation is requested.
+     */
+    void checkCancel() {
+        if (!history.isOver()) {
+            if (history.take(Kind.CANCEL, position) != null) {
+                throw cancel();
+            }
+        } else if (isCancelled()) {
+            recordCancel(false);
+            throw cancel();
+        }
+    }
+
+    StoredRecord recordCancel(boolean stepMayHaveActed) {
+        undoing = true;
+        return append(record(position, Kind.CANCEL, "the cancellation", stepMayHaveActed ? 1 : 0, null, EMPTY));
+    }
+
+    Halt cancel() {
+        return halt(RunState.CANCELLED, 0, "", null);
+    }
+
+    /**
+     * Halts the execution on an error, a shutdown or an interrupt of the caller, because none of these may be recorded
+     * as an outcome.
+     */
+    void checkOutcome(@Nullable Throwable failure) {
+        checkHalt();
+        if (failure instanceof Error) {
+            throw block("it has thrown an error", failure);
+        }
+        if ((Thread.interrupted() || failure instanceof InterruptedException) && !background) {
+            throw suspend(0, new InterruptedException("the caller was interrupted"));
+        }
+        if (served.isStopping()) {
+            throw suspend(0, null);
+        }
+    }
+
+    StoredRecord record(int at, Kind kind, String name, int attempt, @Nullable Throwable failure, byte[] payload) {
+        return new StoredRecord(
+                history.size(),
+                at,
+                kind,
+                name,
+                now(),
+                attempt,
+                failure == null ? "" : failure.getClass().getName(),
+                payload);
+    }
+
+    /** Returns an earlier record as the next one. */
+    StoredRecord copy(StoredRecord of) {
+        return new StoredRecord(
+                history.size(), of.position(), of.kind(), of.name(), now(), of.attempt(), of.error(), of.payload());
+    }
+
+    StoredRecord append(StoredRecord record) {
+        return written(write(record));
+    }
+
+    /** Appends a record in one commit with other writes, which get the action that appends it. */
+    void appendTogether(StoredRecord record, Consumer<Runnable> writes) {
+        announce(record.index(), false);
+        Runnable append = () -> cancelled = engine.store().record(run, record, RunState.RUNNING, served.patchMark);
+        written(stored(() -> {
+            engine.store().together(() -> writes.accept(append));
+            return record;
+        }));
+    }
+
+    /** Writes a record, which in an atomic call is not yet durable. */
+    StoredRecord write(StoredRecord record) {
+        return write(record, patches.markWith(record));
+    }
+
+    StoredRecord write(StoredRecord record, String reason) {
+        announce(record.index(), false);
+        unwritten = AtomicUnit.current() == null ? record : null;
+        RunState state = undoing ? RunState.UNDOING : RunState.RUNNING;
+        cancelled = stored(() -> engine.store().record(run, record, state, reason));
+        unwritten = null;
+        return record;
+    }
+
+    StoredRecord written(StoredRecord record) {
+        history.appended(record);
+        if (Patches.isProgress(record)) {
+            patches.setBetweenSteps(true);
+        }
+        engine.progressed(run);
+        announce(record.index(), true);
+        return record;
+    }
+
+    void announce(int record, boolean durable) {
+        checkLive();
+        try {
+            int index = (int) (continuation.earlierRecords() + record);
+            Hooks.LISTENERS.forEach(each -> each.onRecord(run.name(), run.key(), index, durable));
+        } catch (Error crash) {
+            throw suspend(0, crash);
+        }
+    }
+
+    <T> T stored(Supplier<T> access) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return access.get();
+        } catch (RefusedCallException refused) {
+            throw block(String.valueOf(refused.getMessage()), refused);
+        } catch (RuntimeException failure) {
+            if (AtomicUnit.current() != null && CommitFailures.isAborted(failure)) {
+                throw failure;
+            }
+            engine.report(failure);
+            throw suspend(STORE_RETRY_MILLIS, failure);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    long now() {
+        return engine.store().now();
+    }
+
+    boolean hasHalted() {
+        return halt != null;
+    }
+
+    /** Lets a cancelled run call its undo methods. */
+    void clearHalt() {
+        halt = null;
+    }
+
+    public void checkHalt() {
+        Halt stop = halt;
+        if (stop != null) {
+            throw stop;
+        }
+    }
+
+    /** Blocks the run until an operator acts. */
+    public Halt block(String reason, @Nullable Throwable cause) {
+        return halt(RunState.BLOCKED, now(), describe(reason, cause), cause);
+    }
+
+    /** Blocks a run whose code does not fit its history. */
+    Halt misfit(String problem, @Nullable Throwable cause) {
+        return blockUntilReplayed(Halt.MISFIT + problem, cause);
+    }
+
+    /**
+     * Blocks a run that is replayed again, by this or another version of the code, after a delay. The delay equals the
+     * time for which the run has already been blocked, limited by a minimum and a maximum.
+     */
+    Halt blockUntilReplayed(String problem, @Nullable Throwable cause) {
+        String reason = describe(problem, cause);
+        StoredRecord first = history.sameBlock(reason);
+        long delay = Math.max(MIN_MISFIT_DELAY_MILLIS, first == null ? 0 : now() - first.time());
+        return halt(RunState.BLOCKED, now() + Math.min(delay, MAX_MISFIT_DELAY_MILLIS), reason, cause);
+    }
+
+    /**
+     * Returns the reason to store. It names only the class of the cause, because the cause's message may hold
+     * application data.
+     */
+    private static String describe(String reason, @Nullable Throwable cause) {
+        return (cause == null ? reason : reason + " (" + cause.getClass().getName() + ")").replace('\0', ' ');
+    }
+
+    /** Halts the execution and frees its thread; the run resumes at the due time. */
+    Halt park(long due, String reason) {
+        return halt(undoing ? RunState.UNDOING : RunState.WAITING, due, reason, null);
+    }
+
+    Halt suspend(long millis, @Nullable Throwable cause) {
+        return halt(undoing ? RunState.UNDOING : RunState.RUNNING, now() + millis, "", cause);
+    }
+
+    Halt halt(RunState state, long due, String reason, @Nullable Throwable cause) {
+        Halt stop = new Halt(state, due, reason.isEmpty() ? patches.reason(unwritten) : reason, cause, unwritten);
+        halt = stop;
+        return stop;
+    }
+}

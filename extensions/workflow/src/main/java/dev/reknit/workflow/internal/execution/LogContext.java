@@ -1,0 +1,52 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.workflow.internal.StoredRun;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the workflow and key of a run into the MDC of the application's SLF4J. Uses reflection, because SLF4J may be
+ * absent or invisible to this class. Thread-safe.
+ */
+final class LogContext {
+    private static final String WORKFLOW = "workflow";
+    private static final String KEY = "workflowKey";
+
+    private @Nullable Method get;
+    private @Nullable Method put;
+    private @Nullable Method remove;
+
+    LogContext(@Nullable ClassLoader loader) {
+        try {
+            Class<?> mdc = Class.forName("org.slf4j.MDC", true, loader);
+            put = mdc.getMethod("put", String.class, String.class);
+            remove = mdc.getMethod("remove", String.class);
+            get = mdc.getMethod("get", String.class);
+        } catch (ReflectiveOperationException | LinkageError absent) {
+            get = null;
+        }
+    }
+
+    /** Sets the entries for this thread, and returns the task that restores the previous ones. */
+    Runnable enter(StoredRun run) {
+        Object workflow = replace(WORKFLOW, run.name());
+        Object key = replace(KEY, run.key());
+        return () -> {
+            replace(WORKFLOW, workflow);
+            replace(KEY, key);
+        };
+    }
+
+    private @Nullable Object replace(String name, @Nullable Object value) {
+        if (get == null || put == null || remove == null) {
+            return null;
+        }
+        try {
+            Object previous = get.invoke(null, name);
+            Object unused = value == null ? remove.invoke(null, name) : put.invoke(null, name, value);
+            return previous;
+        } catch (ReflectiveOperationException brokenProvider) {
+            return null; // Logging must not stop a run.
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.history.PatchMarks;
+import dev.reknit.workflow.internal.history.WaitRecords;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@code Workflows.patched} for one execution. A patch is a named change of a workflow's code, and a run
+ * <em>takes</em> it if the call returns true. Only that is recorded, so the history of any other run also fits the code
+ * from before the patch.
+ *
+ * <p>After a crash, older code may have begun the step that follows the call, without a record. The run must then
+ * repeat that step with the same key. So it takes a patch only if it is certainly between two steps, or if the {@link
+ * PatchMarks} show that every process that has owned it since its latest record had the patch too.
+ */
+public final class Patches {
+    private static final String PREFIX = "patch ";
+
+    /** Begins the reason of a run that was released between two steps. */
+    private static final String BETWEEN_STEPS = "between steps";
+
+    /** Begins the reason of a run that was released while a step may have been in progress. */
+    private static final String IN_STEP = "in a step";
+
+    private static final int BLOCKED_BETWEEN_STEPS = -1;
+
+    /** Precedes, in the reason of a run, the time since which no process has had the code for its patch. */
+    private static final String HANDED_OVER = "; handed over since ";
+
+    private static final long MAX_HANDOVER_MILLIS = 60_000;
+    private static final long MAX_HANDOVER_DELAY_MILLIS = 1000;
+
+    private final Execution execution;
+    private final Map<String, Boolean> answers = new HashMap<>();
+    private final String ownMark;
+    private final String reason;
+
+    /** The patches of all owners that may have begun a step since the latest record. */
+    private final Set<String> common = new HashSet<>();
+
+    private volatile boolean betweenSteps;
+
+    Patches(Execution execution, String ownMark) {
+        this.execution = execution;
+        this.ownMark = ownMark;
+        reason = PatchMarks.removeFrom(execution.run.reason());
+        takeOver(execution.run.epoch() <= Math.max(1, execution.run.claims()) || reason.startsWith(BETWEEN_STEPS));
+    }
+
+    /** @param wasBetweenSteps whether no step was in progress before the claims that the run counts */
+    private void takeOver(boolean wasBetweenSteps) {
+        StoredRun run = execution.run;
+        betweenSteps |= wasBetweenSteps && run.claims() <= 1;
+        List<Set<String>> marks = run.reason().equals(reason) ? List.of() : PatchMarks.in(run.reason());
+        if (!marks.isEmpty() && marks.size() >= run.claims() + (wasBetweenSteps ? 0 : 1)) {
+            common.addAll(marks.get(0));
+            marks.forEach(common::retainAll);
+        }
+    }
+
+    /**
+     * Takes over from the latest record, if the run was released with it and has not been executed since: a block
+     * between two steps, or a sleep for which release 965233e2 has stored no reason.
+     */
+    void continueAfter(StoredRecord last) {
+        if (last.kind() == Kind.BLOCK && last.position() == 0) {
+            takeOver(last.attempt() == BLOCKED_BETWEEN_STEPS && !reason.startsWith(IN_STEP));
+        } else if (last.kind() == Kind.SLEEP) {
+            long due = WaitRecords.dueIn(last);
+            takeOver(reason.isEmpty() && execution.run.due() == due && last.time() < due);
+        }
+    }
+
+    /** Returns the mark to store with a record. */
+    String markWith(StoredRecord record) {
+        return betweenSteps || isProgress(record) ? ownMark : PatchMarks.of(common);
+    }
+
+    /** Returns the attempt number for a record that blocks the run. */
+    int markOfBlock() {
+        return betweenSteps ? BLOCKED_BETWEEN_STEPS : 0;
+    }
+
+    /** Implements {@link dev.reknit.workflow.Workflows#patched(String, boolean)}. */
+    public boolean isPatched(String patch, boolean enabled) {
+        execution.checkHalt();
+        Boolean known = answers.get(patch);
+        if (known != null) {
+            return known;
+        }
+        String name = PREFIX + patch;
+        boolean taken = execution.isLive()
+                ? enabled && (betweenSteps || common.contains(patch))
+                : execution.isNext(Kind.PATCH, name);
+        answers.put(patch, taken);
+        if (enabled && !taken && execution.isLive()) {
+            execution.checkLive();
+            execution
+                    .engine
+                    .environment()
+                    .publish(
+                            WorkflowCode.WORKFLOW_PATCH_SKIPPED.with(execution.run.name(), execution.run.key(), patch));
+        }
+        if (taken) {
+            int before = execution.position();
+            int position = execution.nextPosition();
+            execution.waits.carryTimeout(before, position);
+            StoredRecord record = execution.replay(position, name, null);
+            if (record == null) {
+                record = execution.append(execution.record(position, Kind.PATCH, name, 0, null, new byte[0]));
+            }
+            execution.continueAfterWait(record.time());
+        }
+        return taken;
+    }
+
+    /** Passes on the names of the patches whose old branch the run has taken. */
+    public void forEachDeclined(Consumer<String> to) {
+        answers.keySet().stream()
+                .filter(each -> Boolean.FALSE.equals(answers.get(each)))
+                .forEach(to);
+    }
+
+    void setBetweenSteps(boolean value) {
+        betweenSteps = value;
+    }
+
+    /**
+     * Returns the reason to store for a run that is released for no other reason.
+     *
+     * @param unwritten the record that is written with the release
+     */
+    String reason(@Nullable StoredRecord unwritten) {
+        return betweenSteps || (unwritten != null && isProgress(unwritten))
+                ? BETWEEN_STEPS
+                : IN_STEP + PatchMarks.of(common);
+    }
+
+    /** Returns whether a record shows that no step is in progress. */
+    static boolean isProgress(StoredRecord record) {
+        return record.kind() != Kind.CLOCK && record.kind() != Kind.RETRY;
+    }
+
+    /**
+     * Leaves a run whose patch this code lacks to the other processes of its store. The delay is random, so that the
+     * same process does not claim it each time. Returns null if no process has taken the run for a minute.
+     */
+    @Nullable
+    Halt handOver() {
+        int at = reason.indexOf(HANDED_OVER);
+        long now = execution.now();
+        long since = at < 0 ? now : Long.parseLong(reason.substring(at + HANDED_OVER.length()));
+        if (now - since > MAX_HANDOVER_MILLIS) {
+            return null;
+        }
+        long due = now + 1 + ThreadLocalRandom.current().nextLong(MAX_HANDOVER_DELAY_MILLIS);
+        // A cancelled run that waits would be due at once.
+        RunState state = execution.run.cancelled() ? RunState.RUNNING : RunState.WAITING;
+        return execution.halt(state, due, reason(null) + HANDED_OVER + since, null);
+    }
+}

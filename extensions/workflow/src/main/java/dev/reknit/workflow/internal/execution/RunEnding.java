@@ -1,0 +1,214 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.WorkflowException;
+import dev.reknit.workflow.internal.FencedException;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.execution.Execution.Outcome;
+import dev.reknit.workflow.internal.execution.Execution.Undo;
+import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.ParentLink;
+import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.values.FailureReport;
+import dev.reknit.workflow.internal.values.Failures;
+import dev.reknit.workflow.internal.values.Misuses;
+import dev.reknit.workflow.internal.values.Values;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last phase of an execution. If the body has returned or thrown, compensates the steps where necessary and records
+ * the outcome. If the execution has halted, releases the run so that it can resume later.
+ */
+public final class RunEnding {
+    private final Execution execution;
+    private final StoredRun run;
+    private final RunOwner engine;
+
+    RunEnding(Execution execution) {
+        this.execution = execution;
+        run = execution.run;
+        engine = execution.engine;
+    }
+
+    /** Ends the run with the outcome of its body. Returns null if the run was cancelled, or continues afresh. */
+    @Nullable
+    Outcome end(Outcome outcome) throws Throwable {
+        if (execution.continuation.commitIfRequested()) {
+            return null;
+        }
+        Throwable failure = outcome.failure();
+        try {
+            execution.checkHalt();
+            if (execution.isCancelled()) {
+                execution.recordClock();
+            }
+            boolean hasTimedOut = execution.waits.hasTimedOutAt(execution.position());
+            execution.moveTo(execution.history().nextPosition());
+            // Check for cancellation first, so that a run that is blocked by an error can still be compensated.
+            execution.checkCancel();
+            if (failure != null) {
+                execution.checkOutcome(failure);
+                // If the history continues, earlier code has begun to compensate the run, or the code does not fit.
+                if (execution.history().isOver()) {
+                    execution.childRetries.beginIfRequested(failure, execution.clock());
+                    execution.bugs.check(failure, hasTimedOut);
+                }
+            }
+        } catch (Halt stop) {
+            if (stop.state != RunState.CANCELLED) {
+                throw stop;
+            }
+            execution.clearHalt();
+            compensate();
+            finish(RunState.CANCELLED, "cancelled", null, Execution.EMPTY);
+            return null;
+        }
+        if (failure == null) {
+            finish(RunState.DONE, "", null, encodeResult(outcome.value()));
+            return outcome;
+        }
+        if (execution.needsCompensation()) {
+            execution.recordClock();
+            execution.beginUndo();
+            if (execution.replay(0, "the compensation", null) == null) {
+                execution.append(execution.record(0, Kind.UNDO, "the compensation", 0, failure, report(failure)));
+            }
+            compensate();
+        } else {
+            execution.childRetries.retain(failure);
+        }
+        String reason = failure.getClass().getName();
+        finish(RunState.FAILED, reason, failure, Failures.encode(failure, execution.workflow.values));
+        if (execution.background) {
+            engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
+        }
+        return outcome;
+    }
+
+    private byte[] encodeResult(@Nullable Object value) {
+        try {
+            return execution.workflow.values.encode(value);
+        } catch (RuntimeException unsaveable) {
+            throw execution.misfit("its result cannot be saved: " + Values.problemOfResult(unsaveable), null);
+        }
+    }
+
+    private void compensate() throws Throwable {
+        execution.beginUndo();
+        execution.children.cancelUnfinished();
+        List<Undo> newestFirst = new ArrayList<>(execution.undos);
+        if (execution.history().isReordered()) { // The steps have happened in the order of their positions.
+            newestFirst.sort(Comparator.comparingInt(Undo::position).reversed());
+        }
+        for (Undo each : newestFirst) {
+            if (each.position() == Undo.UNRECORDED) {
+                execution.mocks.undo(each);
+            } else {
+                execution.moveTo(-each.position());
+                Operation.of(each.method()).invoke(each.self(), each.arguments().toArray());
+            }
+        }
+    }
+
+    private void finish(RunState state, String reason, @Nullable Throwable failure, byte[] payload) {
+        if (!execution.history().isOver()) {
+            throw execution.mismatch("its end");
+        }
+
+        StoredRecord last = execution.record(0, Kind.END, execution.bugs.origin(failure), 0, failure, payload);
+        ParentLink parent = ParentLink.in(execution.history().records());
+        boolean allowsRetry = state == RunState.FAILED && !execution.isUndoing() && parent == null;
+        // A program that never awaits its child may rely on reusing the key after keep.
+        boolean freesKey = execution.workflow.hasKey()
+                && execution.children.hasUnreceivedOutcome()
+                && ChildFailure.in(last) == null;
+        long keep = allowsRetry && !freesKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
+        execution.announce(last.index(), false);
+        engine.tests()
+                .remember(run, state, keep, reason, last, execution.history().records());
+        Runnable release = () -> engine.store().release(run, state, execution.now() + keep, reason, last);
+        execution.written(execution.stored(() -> {
+            if (parent == null) {
+                release.run();
+            } else {
+                parent.end(engine.store(), run, state, payload, release);
+                engine.messageSent(parent.workflow(), parent.key());
+            }
+            return last;
+        }));
+        execution.waits.reportUnread(execution.history().records());
+    }
+
+    /** Releases a run that has not ended. Returns the failure to report to its caller, if there is one. */
+    @Nullable
+    Outcome release(Halt stop) {
+        execution.leaveBody();
+        Throwable cause = stop.getCause();
+        boolean blocked = stop.state == RunState.BLOCKED;
+        boolean isNews = blocked && execution.history().sameBlock(stop.reason) == null;
+        StoredRecord last = execution.history().lastBlock();
+        boolean isRecorded = isNews
+                || (blocked
+                        && last != null
+                        && (last.attempt() != execution.patches.markOfBlock()
+                                || last.position() != execution.bugs.blockingStep()));
+        // A fenced owner may have read the records of its successor.
+        boolean owned = engine.release(run, isRecorded ? withBlockRecord(stop) : stop);
+        if (owned && (isNews || (blocked && execution.isRetried()))) {
+            engine.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), cause);
+        }
+        if (cause instanceof InterruptedException && !execution.background) {
+            Thread.currentThread().interrupt();
+        }
+        if (cause == null || cause instanceof FencedException) {
+            return null;
+        }
+        return new Outcome(null, cause instanceof Error ? cause : unfinished(run, stop.state, stop.reason, cause));
+    }
+
+    /**
+     * Returns the halt with a record added, from which an operator can read the exception. Unlike the run's reason, the
+     * record is encrypted.
+     */
+    private Halt withBlockRecord(Halt stop) {
+        if (stop.unwritten != null || execution.history().size() == 0) {
+            return stop;
+        }
+        Throwable cause = stop.getCause();
+        StoredRecord record = execution.record(
+                execution.bugs.blockingStep(),
+                Kind.BLOCK,
+                stop.reason,
+                execution.patches.markOfBlock(),
+                cause,
+                cause == null ? Execution.EMPTY : report(cause));
+        return new Halt(stop.state, stop.due, stop.reason, cause, record);
+    }
+
+    private static byte[] report(Throwable failure) {
+        return FailureReport.of(failure, true).encode();
+    }
+
+    public static WorkflowException unfinished(
+            StoredRun run, RunState state, String reason, @Nullable Throwable cause) {
+        String what = switch (state) {
+            case BLOCKED ->
+                "is blocked: " + reason + (cause != null && Misuses.is(cause) ? ": " + cause.getMessage() : "")
+                        + (Halt.isRetriedAutomatically(reason) && !reason.startsWith(ChildFailure.PREFIX)
+                                ? ". It continues by itself once its code is restored or fixed"
+                                : ". Retry, cancel or abandon it with reknit runs");
+            case CANCELLED ->
+                reason.equals(RetryRules.ABANDONED)
+                        ? "was cancelled without compensation. Delete it to use its key again"
+                        : "was cancelled. Call it again for a new run";
+            default -> "has not ended, and continues without this caller. Call it with the same key for its outcome";
+        };
+        return new WorkflowException("The run " + run.key() + " of " + run.name() + " " + what, cause);
+    }
+}

@@ -1,0 +1,71 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRun;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** What an execution needs from the engine that has claimed its run: the store, threads and events. Thread-safe. */
+public interface RunOwner {
+    long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    RunStore store();
+
+    Environment environment();
+
+    TestSupport tests();
+
+    /**
+     * Releases a run, either now or once the store is available again. Returns false if the run has ended or has
+     * another owner.
+     */
+    boolean release(StoredRun run, Halt halt);
+
+    void cancel(StoredRun run);
+
+    /** Notes that a run has written a record. */
+    void progressed(StoredRun run);
+
+    /** Allows the next suspect run to execute, because the given run has made progress, is waiting or has stopped. */
+    void clearSuspect(StoredRun run);
+
+    /** Claims the due runs of a workflow now, or as soon as it has a free slot. */
+    void wake(String workflow);
+
+    void messageSent(String workflow, String key);
+
+    /** Returns whether this thread has returned from a wait to a workflow whose own limit other runs have reached. */
+    boolean exceedsLimit();
+
+    /** Returns whether this thread can wait without delaying another run. */
+    boolean hasSpareThread(boolean forChild);
+
+    /** Lets another run begin while this thread waits, if the workflow's limit allows it. */
+    Wait beginWait(boolean forChild);
+
+    /**
+     * Returns the interval, in milliseconds, at which a run that waits on its thread rereads its state. The interval
+     * grows with the number of such runs, to limit the load on the store.
+     */
+    long refreshMillis();
+
+    /** Publishes an event with an exception, which the log prints with its stack trace. */
+    void publish(Event event, @Nullable Throwable failure);
+
+    void report(Throwable failure);
+
+    /** Returns true once for each step, so that a warning about it is not repeated. */
+    boolean isFirstWarning(Operation step);
+
+    /** Sleeps for the given time or less; in real time, a signal ends the sleep. Returns whether there was a signal. */
+    boolean sleep(long millis, Semaphore signals) throws InterruptedException;
+
+    /** A wait in progress. Closing it makes the run active again. */
+    interface Wait extends AutoCloseable {
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,436 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.internal.DurableAttempts;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.AtomicStep;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.store.CommitFailures;
+import dev.reknit.workflow.internal.values.FailureReport;
+import dev.reknit.workflow.internal.values.Failures;
+import dev.reknit.workflow.internal.values.Fingerprint;
+import dev.reknit.workflow.internal.values.Values;
+import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** One call of a step or undo method in a run: replays its records, or records its attempts and outcome. */
+public final class StepCall implements DurableAttempts {
+    private static final ThreadLocal<@Nullable StepCall> CURRENT = new ThreadLocal<>();
+
+    private final Execution execution;
+    private final Operation operation;
+    private final @Nullable Object self;
+    private final @Nullable Object[] arguments;
+    private final List<@Nullable Object> undoArguments = new ArrayList<>();
+    private final Fingerprint fingerprint;
+    private final int position;
+    private final @Nullable Method undo;
+
+    /** The outcome of the same call from before an operator's retry; null if there is none. */
+    private final @Nullable StoredRecord setAside;
+
+    /**
+     * Serializes the recording of the outcome with atomic attempts, which a timeout or hedge may run on other threads.
+     */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private volatile @Nullable StoredRecord outcome;
+    private @Nullable StoredRecord staged;
+    private @Nullable StepCall outer;
+    private int failed;
+    private long firstFailure;
+    private String lastError = "";
+    private volatile long nextCancelCheck;
+    private volatile boolean unwanted;
+
+    public StepCall(Execution execution, Operation operation, @Nullable Object self, @Nullable Object[] arguments) {
+        this.execution = execution;
+        this.operation = operation;
+        this.self = self;
+        this.arguments = arguments;
+        fingerprint = Fingerprint.of(arguments);
+        execution.allowOtherOrder(operation.stepName(), fingerprint);
+        setAside = execution.takeSetAside(operation.stepName(), fingerprint);
+        position = execution.nextPosition(setAside);
+        try {
+            undo = operation.undo == null || self == null
+                    ? operation.undo
+                    : Overrides.resolve(operation.undo, self.getClass());
+        } catch (RefusedCallException refused) {
+            throw execution.block(String.valueOf(refused.getMessage()), null);
+        }
+        if (undo != null) {
+            Arrays.stream(arguments).forEach(each -> undoArguments.add(operation.values.copy(each)));
+        }
+    }
+
+    public static String currentKey() {
+        StepCall step = CURRENT.get();
+        if (step == null) {
+            throw StoredClasses.wrongPlace(
+                    "Workflows.stepKey() is called outside of a run's step. Call it in a @Step method that a @Workflow calls");
+        }
+        return step.execution.run.id() + "-" + Math.abs(step.position);
+    }
+
+    /** Implements {@link dev.reknit.workflow.Workflows#isCancelled}. */
+    public static boolean isCurrentUnwanted() {
+        StepCall step = CURRENT.get();
+        return step != null && step.isUnwanted();
+    }
+
+    private boolean isUnwanted() {
+        if (!unwanted && execution.now() >= nextCancelCheck) {
+            try {
+                unwanted = execution.isStepUnwanted();
+            } catch (StoreException outage) {
+                execution.engine.report(outage); // The outage must not become the outcome of the step.
+            }
+            nextCancelCheck = execution.now() + TimeUnit.NANOSECONDS.toMillis(RunOwner.POLL_NANOS);
+        }
+        return unwanted;
+    }
+
+    /** Replays the records of this call, and returns whether it still has to run. */
+    public boolean begin() {
+        long due = 0;
+        boolean hasActed = false;
+        StoredRecord record;
+        while ((record = execution.replay(position, operation.stepName(), fingerprint)) != null) {
+            if (record.kind() == Kind.UNSAVED && isRepeated()) {
+                hasActed = true;
+                continue;
+            }
+            if (record.kind() != Kind.ATTEMPT) {
+                outcome = record;
+                return false;
+            }
+            count(record);
+            due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES);
+        }
+        if (setAside != null && !isBug(setAside)) {
+            outcome = execution.append(execution.copy(setAside));
+            return false;
+        }
+        await(
+                execution.isRetried() ? 0 : due,
+                hasActed || failed > 0 || setAside != null || execution.mayHaveBegunStep());
+        outer = CURRENT.get();
+        CURRENT.set(this);
+        execution.enterStep();
+        return true;
+    }
+
+    /**
+     * Returns whether an operator has retried a step whose result was not saved, so that the step runs again. An atomic
+     * step is not repeated, because it has committed.
+     */
+    private boolean isRepeated() {
+        return execution.continuesAt(position)
+                || (execution.isLive() && execution.isRetried() && !execution.isCancelled() && !operation.atomic);
+    }
+
+    private boolean isBug(StoredRecord record) {
+        return record.kind() == Kind.FAILURE
+                && execution.bugs.includes((Throwable) Objects.requireNonNull(decode(record)));
+    }
+
+    private void count(StoredRecord attempt) {
+        lastError = attempt.error();
+        if (failed++ == 0) {
+            firstFailure = attempt.time();
+        }
+    }
+
+    private void await(long due, boolean mayHaveActed) {
+        execution.step = null;
+        execution.waits.await(due, StoredRun.RETRYING, operation.method);
+        if (execution.isCancelled()) {
+            throw cancel(execution.recordCancel(mayHaveActed && !operation.atomic));
+        }
+        execution.step =
+                new RunStore.SlowStep(execution.run.id(), execution.run.epoch(), operation.stepName(), execution.now());
+    }
+
+    private Halt cancel(StoredRecord record) {
+        if (record.attempt() > 0) {
+            registerUndo(null);
+        }
+        return execution.cancel();
+    }
+
+    public @Nullable Object attempt(Invoker body, @Nullable Object[] given) throws Exception {
+        Callable<@Nullable Object> plain = () -> {
+            try {
+                return body.invoke(self, given);
+            } catch (Throwable failure) {
+                throw CallingThread.<RuntimeException>rethrow(failure);
+            }
+        };
+        StepCall before = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return operation.atomic ? atomically(plain) : hooked(plain);
+        } finally {
+            CURRENT.set(before);
+        }
+    }
+
+    private @Nullable Object hooked(Callable<@Nullable Object> attempt) throws Exception {
+        Callable<@Nullable Object> wrapped = attempt;
+        for (Hooks.Around each : Hooks.AROUND) {
+            Callable<@Nullable Object> inner = wrapped;
+            wrapped = () -> each.around(self, operation.method, inner);
+        }
+        return wrapped.call();
+    }
+
+    private @Nullable Object atomically(Callable<@Nullable Object> body) throws Exception {
+        AtomicStep unit = new AtomicStep();
+        lock.lock();
+        try {
+            if (isOver()) {
+                throw new RefusedCallException("The step " + operation.stepName() + " has ended already");
+            }
+            staged = null;
+            Object result = unit.run(() -> {
+                AtomicUnit transaction = Objects.requireNonNull(AtomicUnit.current());
+                transaction.delegateLimit();
+                transaction.nameAfter(operation.label);
+                checkJoinable();
+                Object value = hooked(body);
+                if (!transaction.isRolledBack()) {
+                    staged = execution.write(savedResultRecord(value));
+                }
+                return value;
+            });
+            if (unit.isCommitted()) {
+                outcome = execution.written(Objects.requireNonNull(staged));
+            }
+            return result;
+        } catch (Exception failure) {
+            if (staged != null && outcome == null) {
+                checkRolledBack(failure, unit.isCommitted());
+            }
+            checkContention(failure);
+            throw failure;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Halts the execution before an atomic step runs, if the step's record could not commit in the step's transaction.
+     */
+    private void checkJoinable() {
+        execution.stored(() -> {
+            execution.engine.store().checkJoinable();
+            return true;
+        });
+    }
+
+    /**
+     * Halts if an atomic step was rolled back because an object was busy. Such a failure is not the step's outcome, so
+     * the run waits.
+     */
+    private void checkContention(Exception failure) {
+        if (CommitFailures.isContention(failure)) {
+            throw execution.suspend(Execution.STORE_RETRY_MILLIS, null);
+        }
+    }
+
+    /**
+     * Halts unless a failed commit has certainly left no record. The next execution reads the result of the commit from
+     * the store.
+     */
+    private void checkRolledBack(Exception failure, boolean keptInMemory) {
+        if (keptInMemory
+                || CommitFailures.isOfStore(failure)
+                || execution
+                                .stored(() -> execution.engine.store().history(execution.run))
+                                .size()
+                        > execution.history().size()) {
+            execution.engine.report(failure);
+            throw execution.suspend(Execution.STORE_RETRY_MILLIS, failure);
+        }
+    }
+
+    @Override
+    public int failed() {
+        return failed;
+    }
+
+    @Override
+    public long elapsedNanos() {
+        return failed == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(execution.now() - firstFailure);
+    }
+
+    @Override
+    public boolean isOver() {
+        return outcome != null || execution.hasHalted();
+    }
+
+    @Override
+    public void retryAfter(long nanos, @Nullable Throwable failure) {
+        lock.lock();
+        try {
+            if (outcome == null) {
+                execution.checkOutcome(failure);
+                long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
+                count(execution.append(record(Kind.ATTEMPT, failure, attemptPayload(due, failure))));
+                await(due, true);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Returns the payload that records a failed attempt. Omits the stack trace if the previous attempt threw an
+     * exception of the same class.
+     */
+    private byte[] attemptPayload(long due, @Nullable Throwable failure) {
+        byte[] report = failure == null
+                ? new byte[0]
+                : FailureReport.of(failure, !failure.getClass().getName().equals(lastError))
+                        .encode();
+        return ByteBuffer.allocate(Long.BYTES + report.length)
+                .putLong(due)
+                .put(report)
+                .array();
+    }
+
+    /** Records the outcome that the policies have settled on, unless an atomic attempt has committed. */
+    public void finish(@Nullable Object value, @Nullable Throwable failure) {
+        CURRENT.set(outer);
+        execution.leaveStep();
+        execution.step = null;
+        lock.lock();
+        try {
+            execution.checkHalt();
+            if (outcome == null && failure == null) {
+                outcome = execution.append(
+                        operation.atomic && undo != null
+                                ? record(Kind.ROLLBACK, null, operation.values.encode(value))
+                                : resultRecord(value));
+            } else if (outcome == null && failure != null) {
+                execution.checkOutcome(failure);
+                if (position < 0) {
+                    throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
+                }
+                outcome = execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
+            }
+            if (!fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.isFirstWarning(operation)) {
+                Environment.current()
+                        .publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(
+                                execution.run.name(), operation.stepName()));
+            }
+        } catch (RuntimeException unrecorded) {
+            throw execution.block("the outcome of " + operation.stepName() + " cannot be recorded", unrecorded);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Rolls an atomic step back if its result cannot be saved, so that a retry can repeat it. */
+    private StoredRecord savedResultRecord(@Nullable Object value) {
+        StoredRecord record = resultRecord(value);
+        if (record.kind() == Kind.UNSAVED) {
+            throw unsaved(decode(record));
+        }
+        return record;
+    }
+
+    private Halt unsaved(@Nullable Object problem) {
+        return execution.block("the result of " + operation.stepName() + " cannot be saved: " + problem, null);
+    }
+
+    private StoredRecord resultRecord(@Nullable Object value) {
+        try {
+            return record(Kind.RESULT, null, operation.values.encode(position < 0 ? null : value));
+        } catch (RuntimeException unsaveable) {
+            return record(Kind.UNSAVED, unsaveable, operation.values.encode(Values.problemOfResult(unsaveable)));
+        }
+    }
+
+    private StoredRecord record(Kind kind, @Nullable Throwable failure, byte[] payload) {
+        return execution.record(
+                position, kind, operation.stepName(), failed + 1, failure, fingerprint.followedBy(payload));
+    }
+
+    /** Returns or throws the decoded outcome, so that the first execution sees what a replay will see. */
+    public @Nullable Object deliver() throws Throwable {
+        StoredRecord record = Objects.requireNonNull(outcome);
+        if (position < 0) {
+            return Failures.zero(operation.method.getReturnType());
+        }
+        if (record.kind() == Kind.CANCEL) {
+            throw cancel(record);
+        }
+        Object value = decode(record);
+        if (record.kind() == Kind.UNSAVED) {
+            registerUndo(null);
+            execution.checkCancel();
+            throw unsaved(value);
+        }
+        if (record.kind() == Kind.RESULT && undo != null) {
+            registerUndo(decode(record));
+        }
+        if (record.kind() != Kind.FAILURE) {
+            execution.noteReceived(operation.values, record, Fingerprint.BYTES);
+            execution.continueAfterStep(record, null);
+            return value;
+        }
+        if (!operation.atomic) {
+            registerUndo(null);
+        }
+        Throwable failure = (Throwable) Objects.requireNonNull(value);
+        execution.continueAfterStep(record, failure);
+        throw failure;
+    }
+
+    private @Nullable Object decode(StoredRecord record) {
+        try {
+            if (record.kind() == Kind.FAILURE) {
+                return Failures.decode(
+                        record.payload(), Fingerprint.BYTES, operation.values, operation.method.getDeclaringClass());
+            }
+            Object value = operation.values.decode(record.payload(), Fingerprint.BYTES);
+            Class<?> type = operation.method.getReturnType();
+            return record.kind() == Kind.UNSAVED || type == void.class
+                    ? value
+                    : GuardedMethod.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
+        } catch (RuntimeException unreadable) {
+            throw execution.misfit("the outcome of " + operation.stepName() + " cannot be read", unreadable);
+        }
+    }
+
+    private void registerUndo(@Nullable Object result) {
+        if (undo != null) {
+            if (undo.getParameterCount() > arguments.length) {
+                undoArguments.add(Optional.ofNullable(result));
+            }
+            execution.undos.push(new Execution.Undo(position, undo, self, undoArguments));
+        }
+    }
+}

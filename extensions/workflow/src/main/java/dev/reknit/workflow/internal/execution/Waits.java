@@ -1,0 +1,369 @@
+package dev.reknit.workflow.internal.execution;
+
+import static dev.reknit.workflow.internal.history.WaitRecords.messageId;
+
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.time.Simulation;
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.values.Values;
+import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The sleeps, retry delays and waits for messages or children of one execution. */
+public final class Waits {
+    private static final long MAX_THREAD_WAIT_MILLIS = 10_000;
+
+    /** The number of received messages from which a run counts as a loop. */
+    private static final int LOOP_MESSAGES = 5;
+
+    private static final String SLEEP = "Workflows.sleep";
+    private static final String DEADLINE = "Workflows.awaitFirst";
+    private static final Method SLEEP_METHOD = api(Workflows.class, "sleep", Duration.class);
+    private static final Method RECEIVE_METHOD =
+            api(Workflows.class, "receive", String.class, Class.class, Duration.class);
+
+    private final Execution execution;
+    private final Operation workflow;
+    private final Set<UUID> received = new HashSet<>();
+
+    /** Has a permit if this process has sent the run a message. */
+    private final Semaphore arrivals = new Semaphore(0);
+
+    /** The position of the latest wait for a message that has timed out; otherwise -1. */
+    private int timedOut = -1;
+
+    Waits(Execution execution, Operation workflow) {
+        this.execution = execution;
+        this.workflow = workflow;
+    }
+
+    static Method api(Class<?> type, String name, Class<?>... parameters) {
+        try {
+            return type.getMethod(name, parameters);
+        } catch (NoSuchMethodException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    public void sleep(Duration duration) {
+        long millis = millis(duration);
+        int position = execution.nextPosition();
+        StoredRecord record = replay(position, SLEEP);
+        long due = WaitRecords.dueIn(
+                record != null ? record : begin(position, Kind.SLEEP, SLEEP, execution.waitStart() + millis));
+        if (execution.isLive()) {
+            if (execution.now() < due) {
+                execution.patches.setBetweenSteps(true);
+            }
+            await(due, "", SLEEP_METHOD);
+        }
+        // Do not check for cancellation once the sleep is over, because an earlier execution may have begun the next
+        // step. That step handles the cancellation, so that it is compensated.
+        if (!execution.isLive() || execution.now() < due) {
+            execution.checkCancel();
+        }
+        execution.continueAfterWait(due);
+    }
+
+    public <T> Optional<T> receive(String topic, Class<T> type, Duration timeout) {
+        long millis = signedMillis(timeout);
+        int position = execution.nextPosition();
+        Values values = workflow.valuesOf(type);
+        // Any stored message is in time for a wait that begins now, even if its sender's clock was ahead.
+        boolean beginsNow = millis >= 0 && execution.isWaitStartNow();
+        // If the message has another type, the check blocks the run before the message is consumed.
+        StoredRecord record = take(
+                new Wanted(position, topic, RECEIVE_METHOD, ""),
+                execution.waitStart() + millis,
+                beginsNow,
+                message -> decode(message, type, values));
+        T value = null;
+        if (record.kind() == Kind.MESSAGE) {
+            value = decode(record, type, values);
+            execution.noteReceived(values, record, WaitRecords.ID_BYTES);
+        }
+        execution.continueAfterWait(record.time());
+        return Optional.ofNullable(value);
+    }
+
+    /** Records and returns the time at which a series of waits for children ends. A wait must follow at once. */
+    long recordDeadline(Duration timeout) {
+        int position = execution.nextPosition();
+        long due = execution.waitStart() + signedMillis(timeout);
+        StoredRecord record = replay(position, DEADLINE);
+        return WaitRecords.dueIn(record != null ? record : begin(position, Kind.SLEEP, DEADLINE, due));
+    }
+
+    /** Waits for the outcome of any child, and returns the record of its message or of the timeout. */
+    StoredRecord receiveOutcome(long due, Method called, String children) {
+        StoredRecord record = take(
+                new Wanted(execution.nextPosition(), Message.INTERNAL, called, children), due, false, message -> {});
+        execution.continueAfterWait(record.time());
+        return record;
+    }
+
+    /** A wait for a message, with the method that the body has called, and the labels of any awaited children. */
+    private record Wanted(int position, String topic, Method called, String children) {
+        byte[] payload(long due) {
+            byte[] text = children.getBytes(StandardCharsets.UTF_8);
+            return ByteBuffer.allocate(Long.BYTES + text.length)
+                    .putLong(due)
+                    .put(text)
+                    .array();
+        }
+    }
+
+    /** Returns the record of a message or timeout. A new message must pass a check before it is recorded. */
+    private StoredRecord take(Wanted wanted, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
+        int position = wanted.position;
+        String name = StoredRun.RECEIVING + wanted.topic;
+        long due = deadline;
+        StoredRecord record = replay(position, name);
+        boolean begun = record != null && record.kind() == Kind.AWAIT;
+        if (record != null && begun) {
+            due = WaitRecords.dueIn(record);
+            record = replay(position, name);
+        }
+        if (record == null) {
+            Message message = awaitMessage(wanted, due, begun, beginsNow);
+            byte[] payload = message == null ? new byte[0] : withId(message);
+            record = execution.record(position, message == null ? Kind.TIMEOUT : Kind.MESSAGE, name, 0, null, payload);
+            if (message != null) {
+                check.accept(record);
+            }
+            execution.append(record);
+        }
+        if (record.kind() == Kind.MESSAGE) {
+            received.add(Objects.requireNonNull(messageId(record.payload())));
+        } else {
+            timedOut = position;
+        }
+        return record;
+    }
+
+    /** Returns the ids of the messages that the body has received. */
+    Set<UUID> received() {
+        return received;
+    }
+
+    /** Lets a wait on the thread read the store now. Any thread may call it. */
+    public void noteMessage() {
+        if (arrivals.availablePermits() == 0) {
+            arrivals.release();
+        }
+    }
+
+    /** Reports the messages that the run has not received. For use after its end. */
+    void reportUnread(List<StoredRecord> history) {
+        StoredRun run = execution.run;
+        try {
+            // The history also has the messages that an operator's retry has set aside.
+            List<Message> sent =
+                    UnreadMessages.among(execution.engine.store().inbox().list(run.name(), run.key()), history);
+            UnreadMessages.reportEnded(
+                    sent.stream().filter(each -> !received.contains(each.id())).toList(),
+                    execution.engine.environment());
+        } catch (RuntimeException outage) {
+            execution.engine.report(outage); // The messages are reported when the run expires.
+        }
+    }
+
+    /** Lets a timeout that has just happened also count as the latest event after a patch. */
+    void carryTimeout(int from, int to) {
+        timedOut = timedOut == from ? to : timedOut;
+    }
+
+    boolean hasTimedOutAt(int position) {
+        return timedOut == position;
+    }
+
+    private static byte[] withId(Message message) {
+        return ByteBuffer.allocate(WaitRecords.ID_BYTES + message.payload().length)
+                .putLong(message.id().getMostSignificantBits())
+                .putLong(message.id().getLeastSignificantBits())
+                .put(message.payload())
+                .array();
+    }
+
+    @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.
+    private <T> @Nullable T decode(StoredRecord record, Class<T> type, Values values) {
+        try {
+            return (T) GuardedMethod.boxed(type).cast(values.decode(record.payload(), WaitRecords.ID_BYTES));
+        } catch (RuntimeException unreadable) {
+            throw execution.misfit("the " + record.name() + " is not a " + type.getName(), unreadable);
+        }
+    }
+
+    /**
+     * Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. A loop first keeps
+     * its thread, for a time that grows with the cost of a replay. It does not after a restart, since each further crash
+     * would count against the run.
+     */
+    private @Nullable Message awaitMessage(Wanted wanted, long due, boolean begun, boolean beginsNow) {
+        execution.checkLive();
+        String topic = wanted.topic;
+        boolean forChild = topic.equals(Message.INTERNAL);
+        String name = StoredRun.RECEIVING + topic;
+        long keepsThread = begun || received.size() < LOOP_MESSAGES
+                ? Long.MIN_VALUE
+                : execution.now() + received.size() * MAX_THREAD_WAIT_MILLIS;
+        for (boolean recorded = begun; ; recorded = true) {
+            execution.checkCancel();
+            // Check the time before reading, so that no message that arrived in time is missed.
+            boolean expired = execution.now() >= due;
+            Message message = next(topic, beginsNow && !recorded ? Long.MAX_VALUE : due);
+            if (message != null || expired) {
+                return message;
+            }
+            boolean isSafe = Unwinding.isSafe(workflow, wanted.called);
+            boolean lingers = isSafe && execution.now() < keepsThread && execution.engine.hasSpareThread(forChild);
+            if (!recorded) {
+                StoredRecord await = execution.record(wanted.position, Kind.AWAIT, name, 0, null, wanted.payload(due));
+                execution.written(lingers ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
+            }
+            boolean mayHalt = !execution.isCancelled() && isSafe;
+            if (mayHalt && !lingers) {
+                throw execution.park(due, name);
+            }
+            awaitOnThread(mayHalt ? Math.min(due, keepsThread) : due, forChild, () -> next(topic, due) != null);
+            if (mayHalt && (execution.engine.exceedsLimit() || execution.stored(execution.engine.store()::isPaused))) {
+                throw execution.park(due, name);
+            }
+        }
+    }
+
+    private @Nullable Message next(String topic, long sentBy) {
+        RunStore store = execution.engine.store();
+        return execution
+                .stored(() -> Optional.ofNullable(store.inbox().next(execution.run, topic, sentBy, received)))
+                .orElse(null);
+    }
+
+    private @Nullable StoredRecord replay(int position, String name) {
+        StoredRecord record = execution.replay(position, name, null);
+        if (record != null && record.kind() == Kind.CANCEL) {
+            throw execution.cancel();
+        }
+        return record;
+    }
+
+    private StoredRecord begin(int position, Kind kind, String name, long due) {
+        return execution.append(execution.record(position, kind, name, 0, null, bytes(due)));
+    }
+
+    /**
+     * Returns when the due time has come or the run is cancelled. Halts instead if the wait is long and halting is
+     * safe.
+     *
+     * @param reason the reason to store for the waiting run
+     * @param called the method that the body has called
+     */
+    void await(long due, String reason, Method called) {
+        execution.checkLive();
+        if (!execution.isCancelled()
+                && due - execution.now() > MAX_THREAD_WAIT_MILLIS
+                && (execution.isUndoing() || Unwinding.isSafe(workflow, called))) {
+            throw execution.park(due, reason);
+        }
+        awaitOnThread(due, false, () -> false);
+    }
+
+    private void awaitOnThread(long due, boolean forChild, BooleanSupplier endsEarly) {
+        execution.checkOutcome(null);
+        if (!execution.isCancelled() && execution.now() < due) {
+            execution.engine.clearSuspect(execution.run);
+            RunOwner.Wait wait = execution.engine.beginWait(forChild);
+            try (wait) {
+                if (!execution
+                        .engine
+                        .tests()
+                        .await(
+                                () -> execution.now() >= due,
+                                endsEarly,
+                                (time, isOver) -> awaitSimulated(time, due, isOver))) {
+                    sleepUntil(due, endsEarly);
+                }
+            }
+            execution.checkOutcome(null);
+            execution.refresh();
+        }
+    }
+
+    private void awaitSimulated(Simulation simulation, long due, BooleanSupplier endsEarly) {
+        BooleanSupplier isOver = () -> {
+            execution.checkOutcome(null);
+            execution.refresh();
+            return execution.isCancelled() || endsEarly.getAsBoolean();
+        };
+        try {
+            boolean ended = false;
+            while (!ended && execution.now() < due) {
+                ended = simulation.await(TimeUnit.MILLISECONDS.toNanos(due - execution.now()), isOver);
+            }
+        } catch (InterruptedException interrupt) {
+            throw execution.suspend(0, interrupt);
+        }
+    }
+
+    private void sleepUntil(long due, BooleanSupplier endsEarly) {
+        long refreshed = execution.now();
+        boolean hasMessage = false;
+        while (!execution.isCancelled() && execution.now() < due) {
+            if (hasMessage || execution.now() - refreshed >= execution.engine.refreshMillis()) {
+                execution.refresh();
+                if (endsEarly.getAsBoolean()) {
+                    return;
+                }
+                refreshed = execution.now();
+                hasMessage = false;
+                continue;
+            }
+            try {
+                hasMessage = execution.engine.sleep(due - execution.now(), arrivals);
+            } catch (InterruptedException interrupt) {
+                throw execution.suspend(0, interrupt);
+            }
+            execution.checkOutcome(null);
+        }
+    }
+
+    /** Keeps a negative timeout, because a deadline that has passed still determines which messages were in time. */
+    private static long signedMillis(Duration timeout) {
+        return timeout.isNegative()
+                ? Math.max(TimeUnit.MILLISECONDS.convert(timeout), -Execution.FOREVER_MILLIS)
+                : millis(timeout);
+    }
+
+    /**
+     * Converts a duration to milliseconds. Rounds up, so that after a wait the body's clock has reached the time for
+     * which the body waited.
+     */
+    private static long millis(Duration duration) {
+        long millis = Math.max(0, Math.min(TimeUnit.MILLISECONDS.convert(duration), Execution.FOREVER_MILLIS));
+        return duration.isNegative() || duration.getNano() % 1_000_000 == 0 ? millis : millis + 1;
+    }
+
+    private static byte[] bytes(long time) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(time).array();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.PatchMarks;
+import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.values.Misuses;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** One version of a workflow method, with the object on which its runs execute. Thread-safe. */
+public abstract class WorkflowVersion {
+    /**
+     * The number of parts of a start record: the seed, the arguments, and a mark that the run records the clock.
+     * Release a733de17 wrote no mark.
+     */
+    static final int START_PARTS = 3;
+
+    final RunOwner owner;
+    public final Operation operation;
+    public final Object receiver;
+    final LogContext logContext;
+    protected final long keep;
+    final long keepFailed;
+    public final String patchMark;
+    final Function<Execution, TestSupport.Mocks> mocks;
+
+    protected WorkflowVersion(RunOwner owner, Operation operation, Object receiver) {
+        this.owner = owner;
+        this.operation = operation;
+        this.receiver = receiver;
+        logContext = new LogContext(operation.values.loader);
+        keep = Operation.retentionMillis(operation.workflow().keep(), "keep");
+        keepFailed = Operation.retentionMillis(operation.workflow().keepFailed(), "keepFailed");
+        patchMark = PatchMarks.of(operation.method);
+        mocks = owner.tests().mocks(operation.values.loader);
+    }
+
+    /** Returns whether this process is ceasing to serve the workflow, so that its executions must halt. */
+    public abstract boolean isStopping();
+
+    public byte[] startPayload(@Nullable Object[] arguments) {
+        return Misuses.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));
+    }
+
+    public StoredRun newRun(UUID id, String key, RunState state, long now, int claims) {
+        int version = operation.workflow().version();
+        String mark = claims == 0 ? "" : patchMark;
+        return new StoredRun(operation.name(), key, id, version, state, now, now, keep, claims, claims, false, mark);
+    }
+
+    /**
+     * Returns whether a new run may take the key of this run. An abandoned run keeps its key, because its steps have
+     * not been compensated.
+     */
+    public boolean freesKey(StoredRun run) {
+        return switch (run.state()) {
+            case CANCELLED -> !run.reason().equals(RetryRules.ABANDONED);
+            case FAILED -> run.cancelled() || operation.workflow().restartFailed();
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,93 @@
+package dev.reknit.workflow.internal.history;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRun;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the parent of a child run, and sends it the child's outcome. The link is the child's second record.
+ *
+ * <p>That record has the kind {@code PATCH}: a process that does not know a patch leaves the run to other processes,
+ * and so does an earlier release that would not notify the parent. Its position is negative like that of a
+ * compensation, so no release retries a failed child without its parent, which may have acted on the failure. Neither
+ * its name nor an empty message is encrypted, so an operator needs no encryption key to abandon a child.
+ *
+ * @param attempt 1 at first; each retry raises it
+ */
+public record ParentLink(String workflow, String key, int attempt) {
+    /**
+     * The first byte of the message to the parent, which the payload of the child's last record follows. The message of
+     * a cancelled child is empty.
+     */
+    public static final byte FAILED = 1;
+
+    private static final byte DONE = 0;
+
+    private static final String PREFIX = "parent ";
+
+    /** Keeps a retried child from the releases that would send its outcome with the id of the first attempt. */
+    private static final String RETRIED = "retried by " + PREFIX;
+
+    private static final char SEPARATOR = '\t';
+
+    /** Returns the link in a history; null unless the run is a child. */
+    public static @Nullable ParentLink in(List<StoredRecord> history) {
+        if (history.size() < 2 || !is(history.get(1))) {
+            return null;
+        }
+        String name = history.get(1).name();
+        int separator = name.indexOf(SEPARATOR);
+        return new ParentLink(
+                name.substring(name.indexOf(PREFIX) + PREFIX.length(), separator),
+                name.substring(separator + 1),
+                Math.max(1, history.get(1).attempt()));
+    }
+
+    public static boolean is(StoredRecord record) {
+        return record.kind() == Kind.PATCH
+                && (record.name().startsWith(PREFIX) || record.name().startsWith(RETRIED));
+    }
+
+    boolean names(StoredRun run) {
+        return workflow.equals(run.name()) && key.equals(run.key());
+    }
+
+    /** Returns the id of the message with the outcome of one attempt of a child. */
+    public static UUID messageId(UUID child, int attempt) {
+        return attempt == 1 ? child : WaitRecords.hash(child.toString(), Integer.toString(attempt));
+    }
+
+    public StoredRecord toRecord(long time) {
+        String name = (attempt == 1 ? PREFIX : RETRIED) + workflow + SEPARATOR + key;
+        return new StoredRecord(1, -1, Kind.PATCH, name, time, attempt == 1 ? 0 : attempt, "", new byte[0]);
+    }
+
+    /** Runs the write that ends a child, and sends the outcome to its parent in the same commit. */
+    public void end(RunStore store, StoredRun child, RunState state, byte[] outcome, Runnable write) {
+        byte[] payload = state == RunState.CANCELLED
+                ? new byte[0]
+                : ByteBuffer.allocate(1 + outcome.length)
+                        .put(state == RunState.DONE ? DONE : FAILED)
+                        .put(outcome)
+                        .array();
+        long now = store.now();
+        StoredRun parent = store.find(workflow, key);
+        if (parent == null || parent.state().hasEnded()) {
+            write.run();
+            return;
+        }
+        store.together(() -> {
+            store.inbox()
+                    .send(new Message(
+                            messageId(child.id(), attempt), workflow, key, Message.INTERNAL, now, now, payload));
+            write.run();
+        });
+    }
+}

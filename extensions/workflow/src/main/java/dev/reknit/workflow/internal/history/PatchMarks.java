@@ -1,0 +1,69 @@
+package dev.reknit.workflow.internal.history;
+
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Notes which calls of {@code Workflows.patched} the recent owners of a run had in their code. A <em>mark</em> is a
+ * text in {@code StoredRun.reason} with the patches that one owner always takes.
+ *
+ * <p>Writing a record replaces the reason by the writer's mark. Claiming the run adds a mark, in the write that counts
+ * the claim. Code without patches and earlier releases add none, so fewer marks than owners mean that an owner is
+ * unknown.
+ */
+public final class PatchMarks {
+    private static final String EDGE = "\u001f";
+    private static final Pattern MARK = Pattern.compile(EDGE + "([^" + EDGE + "]*)" + EDGE);
+
+    private PatchMarks() {}
+
+    /** Returns the mark for the patches that the weaver has listed for a workflow. */
+    public static String of(Method workflow) {
+        String member = workflow.getName()
+                + MethodType.methodType(workflow.getReturnType(), workflow.getParameterTypes())
+                        .toMethodDescriptorString();
+        try {
+            Field listed = workflow.getDeclaringClass().getDeclaredField("reknit$patches");
+            listed.setAccessible(true);
+            return of(String.valueOf(listed.get(null))
+                    .lines()
+                    .filter(each -> each.startsWith(member + "\t"))
+                    .flatMap(each -> Stream.of(each.split("\t")).skip(1))
+                    .collect(Collectors.toSet()));
+        } catch (ReflectiveOperationException none) {
+            return "";
+        }
+    }
+
+    /** Returns the mark for some patches; empty for none. */
+    public static String of(Set<String> patches) {
+        return patches.isEmpty()
+                ? ""
+                : patches.stream()
+                        .map(each -> URLEncoder.encode(each, StandardCharsets.UTF_8))
+                        .sorted()
+                        .collect(Collectors.joining(",", EDGE, EDGE));
+    }
+
+    public static List<Set<String>> in(String reason) {
+        return MARK.matcher(reason)
+                .results()
+                .map(mark -> Stream.of(mark.group(1).split(","))
+                        .map(each -> URLDecoder.decode(each, StandardCharsets.UTF_8))
+                        .collect(Collectors.toSet()))
+                .toList();
+    }
+
+    public static String removeFrom(String reason) {
+        return reason.contains(EDGE) ? MARK.matcher(reason).replaceAll("") : reason;
+    }
+}

@@ -1,0 +1,246 @@
+package dev.reknit.workflow.internal.history;
+
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.values.Fingerprint;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cursor over the history of a run: first over the stored records, and then over those that the execution appends. It
+ * gives each step or wait its <em>position</em>, the number from which a step key derives.
+ *
+ * <p>An operator's retry appends a {@link Kind#RETRY} record. That <em>sets aside</em> the records of the failed step
+ * and all that followed it, such as those of a {@code finally} block: they stay in the history, but the cursor skips
+ * them. So no position, and therefore no step key, passes to another call. If the body repeats a call that was set
+ * aside, the call gets its former position.
+ */
+public final class Replay {
+    private final List<StoredRecord> all;
+
+    /** The records that this execution has appended. */
+    private final List<StoredRecord> appended = new ArrayList<>();
+
+    /** The records to replay. */
+    private final List<StoredRecord> stored = new ArrayList<>();
+
+    /** The outcomes of the steps that were set aside and have not been called again, by position. */
+    private final Map<Integer, StoredRecord> setAside = new TreeMap<>();
+
+    /** For each step that {@link #bringForward} has moved, the position whose place it has taken. */
+    private final Map<Integer, Integer> places = new HashMap<>();
+
+    private int next = 1;
+
+    private int highestPosition;
+    private boolean progressed;
+
+    public Replay(List<StoredRecord> all) {
+        this.all = all;
+
+        for (StoredRecord each : all) {
+            highestPosition = Math.max(highestPosition, each.position());
+            if (each.kind() == Kind.RETRY) {
+                setAsideFrom(each.position());
+            } else if (each.kind() != Kind.BLOCK) {
+                int first = RetryRules.firstSetAside(each);
+                if (first > 0) {
+                    setAsideFrom(first);
+                }
+                stored.add(each);
+                setAside.remove(each.position());
+            }
+        }
+    }
+
+    private void setAsideFrom(int position) {
+        int first = (int)
+                stored.stream().takeWhile(each -> each.position() != position).count();
+        List<StoredRecord> tail = stored.subList(first, stored.size());
+        tail.stream().filter(Replay::isOutcome).forEach(each -> setAside.put(each.position(), each));
+        tail.clear();
+    }
+
+    private static boolean isOutcome(StoredRecord record) {
+        return record.kind() == Kind.RESULT || record.kind() == Kind.ROLLBACK || record.kind() == Kind.FAILURE;
+    }
+
+    /** Returns the replay of the stored records and one more. */
+    public Replay followedBy(StoredRecord record) {
+        return new Replay(Stream.concat(all.stream(), Stream.of(record)).toList());
+    }
+
+    /** Returns all records, with those of this execution. */
+    public List<StoredRecord> records() {
+        return Stream.concat(all.stream(), appended.stream()).toList();
+    }
+
+    /** Returns the last record if it has blocked the run, and this execution has appended none; otherwise null. */
+    public @Nullable StoredRecord lastBlock() {
+        StoredRecord last = appended.isEmpty() ? last() : null;
+        return last != null && last.kind() == Kind.BLOCK ? last : null;
+    }
+
+    /** Returns the position of the body's next call: the recorded one, or else one that no record has. */
+    public int nextPosition() {
+        StoredRecord record = peek();
+        return record != null && record.position() > 0 ? record.position() : ++highestPosition;
+    }
+
+    /** Removes and returns the outcome that was set aside for a call; null if there is none, or during the replay. */
+    public @Nullable StoredRecord takeSetAside(String name, Fingerprint arguments) {
+        if (setAside.isEmpty() || !isOver()) {
+            return null;
+        }
+        return setAside.values().stream()
+                .filter(each -> isOfCall(each, name, arguments))
+                .findFirst()
+                .map(each -> setAside.remove(each.position()))
+                .orElse(null);
+    }
+
+    /** Returns whether the next record is that of a step, but not of the given call. */
+    public boolean expectsOtherStep(String name, Fingerprint arguments) {
+        StoredRecord record = peek();
+        return record != null && isOfStep(record) && !isOfCall(record, name, arguments);
+    }
+
+    /**
+     * Lets the records of a call change places with those of the next step, if the call has an outcome before the next
+     * wait. Records of the clock stay where they are.
+     */
+    public void bringForward(String name, Fingerprint arguments) {
+        for (int i = next;
+                i < stored.size() && (isOfStep(stored.get(i)) || stored.get(i).kind() == Kind.CLOCK);
+                i++) {
+            if (isOutcome(stored.get(i)) && isOfCall(stored.get(i), name, arguments)) {
+                swap(Objects.requireNonNull(peek()).position(), stored.get(i).position(), stored.subList(next, i + 1));
+                return;
+            }
+        }
+    }
+
+    private void swap(int first, int last, List<StoredRecord> range) {
+        List<StoredRecord> swapped = new ArrayList<>();
+        range.stream().filter(each -> isOfStep(each) && each.position() == last).forEach(swapped::add);
+        range.stream()
+                .filter(each -> !isOfStep(each) || (each.position() != first && each.position() != last))
+                .forEach(swapped::add);
+        range.stream()
+                .filter(each -> isOfStep(each) && each.position() == first)
+                .forEach(swapped::add);
+        Collections.copy(range, swapped);
+        int place = placeOf(first);
+        places.put(first, placeOf(last));
+        places.put(last, place);
+    }
+
+    /** Returns the position that determines the body's time and randomness after the call with a position. */
+    public int placeOf(int position) {
+        return places.getOrDefault(position, position);
+    }
+
+    public boolean isReordered() {
+        return !places.isEmpty();
+    }
+
+    /** Returns the number of records that this execution has replayed or appended. */
+    public int passed() {
+        return next + appended.size();
+    }
+
+    /** Returns the records that follow an earlier value of {@link #passed}. */
+    public List<StoredRecord> since(int passed) {
+        return Stream.concat(stored.stream(), appended.stream()).skip(passed).toList();
+    }
+
+    /** Returns the names of the steps and children by which some records have acted outside of their run. */
+    public static List<String> stepsIn(List<StoredRecord> records) {
+        return records.stream()
+                .filter(each -> isOfStep(each) || each.kind() == Kind.UNSAVED)
+                .map(StoredRecord::name)
+                .distinct()
+                .toList();
+    }
+
+    private static boolean isOfStep(StoredRecord record) {
+        return record.position() > 0 && (isOutcome(record) || record.kind() == Kind.ATTEMPT);
+    }
+
+    private static boolean isOfCall(StoredRecord record, String name, Fingerprint arguments) {
+        return record.name().equals(name) && arguments.matches(record.payload());
+    }
+
+    /** Returns the names of the steps that have returned, in their order. */
+    public List<String> completedSteps() {
+        return stored.stream()
+                .filter(each -> each.position() > 0 && isOutcome(each) && each.kind() != Kind.FAILURE)
+                .map(StoredRecord::name)
+                .toList();
+    }
+
+    /** Returns the latest record of earlier executions; null if the history is lost. */
+    public @Nullable StoredRecord last() {
+        return all.isEmpty() ? null : all.get(all.size() - 1);
+    }
+
+    public StoredRecord start() {
+        return stored.get(0);
+    }
+
+    /** Returns the next stored record; null if all have been replayed. */
+    public @Nullable StoredRecord peek() {
+        return next < stored.size() ? stored.get(next) : null;
+    }
+
+    /** Consumes the record that {@link #peek} has returned. */
+    public void advance() {
+        next++;
+    }
+
+    /** Consumes the next record if it has the given kind and position; otherwise returns null. */
+    public @Nullable StoredRecord take(Kind kind, int position) {
+        StoredRecord record = peek();
+        if (record == null || record.kind() != kind || record.position() != position) {
+            return null;
+        }
+        advance();
+        return record;
+    }
+
+    public boolean isOver() {
+        return peek() == null;
+    }
+
+    /** Returns whether this execution has replayed all stored records, and has made no further progress yet. */
+    public boolean isAtStoredEnd() {
+        return isOver() && !progressed;
+    }
+
+    /** Returns the number of records, which is the index of the next new one. */
+    public int size() {
+        return all.size() + appended.size();
+    }
+
+    public void appended(StoredRecord record) {
+        appended.add(record);
+        progressed |= record.kind() != Kind.CLOCK;
+    }
+
+    /** Returns the record with which the run was blocked before, for the same reason and without progress since. */
+    public @Nullable StoredRecord sameBlock(String reason) {
+        for (int i = size() - 1; i > 0 && i < all.size() && all.get(i).kind() == Kind.BLOCK; i--) {
+            if (all.get(i).name().equals(reason)) {
+                return all.get(i);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,82 @@
+package dev.reknit.workflow.internal.history;
+
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** The reasons that an operator's actions store with a run, and the records that a retry keeps. */
+public final class RetryRules {
+    /** The reason that is stored with a run to make it skip its pending retry delay. */
+    public static final String RETRY = "retry";
+
+    /** Like {@link #RETRY}, and confirms that a failed child may be resumed although a handler has called steps. */
+    public static final String FORCED_RETRY = "forced retry";
+
+    /** The reason of an abandoned run. */
+    public static final String ABANDONED = "abandoned without compensation";
+
+    public static final int ALL_RECORDS = Integer.MAX_VALUE;
+
+    /** Begins the name of the record with which a parent retries its children. */
+    public static final String CHILD_RETRY = "retry of " + ChildFailure.STEP_PREFIX;
+
+    private RetryRules() {}
+
+    public static boolean isCompensated(List<StoredRecord> history) {
+        return history.stream().anyMatch(each -> each.position() < 0 && !ParentLink.is(each));
+    }
+
+    /**
+     * Returns the number of records that a retry keeps. Only a final failure of a step or a final timeout of a wait is
+     * dropped, because the body has handled any earlier one. It has handled all if a child's failure has ended it.
+     */
+    public static int recordsBeforeFailure(List<StoredRecord> history) {
+        List<StoredRecord> body = history.stream()
+                .takeWhile(each -> each.kind() != Kind.UNDO && each.kind() != Kind.END)
+                .toList();
+        int last = finalFailure(body);
+        if (last < 0 || ChildFailure.in(history) != null) {
+            return body.size();
+        }
+        // Records before an earlier retry may have the same position, and must stay.
+        int first = last;
+        for (int i = last - 1; i > 0 && body.get(i).kind() != Kind.RETRY && !isChildRetry(body.get(i)); i--) {
+            first = body.get(i).position() == body.get(last).position() ? i : first;
+        }
+        return first;
+    }
+
+    /** Returns the index of the failed step or timeout with which some records end; -1 if they end otherwise. */
+    public static int finalFailure(List<StoredRecord> records) {
+        for (int i = records.size() - 1; i >= 0; i--) {
+            Kind kind = records.get(i).kind();
+            if (kind != Kind.CLOCK && kind != Kind.BLOCK && !Published.is(records.get(i))) {
+                return kind == Kind.FAILURE || kind == Kind.TIMEOUT ? i : -1;
+            }
+        }
+        return -1;
+    }
+
+    public static boolean isChildRetry(StoredRecord record) {
+        return record.kind() == Kind.PATCH && record.name().startsWith(CHILD_RETRY);
+    }
+
+    /** Returns the position from which a record sets the earlier ones aside; 0 if it does not. */
+    static int firstSetAside(StoredRecord record) {
+        return isChildRetry(record) && record.payload().length > 0
+                ? ByteBuffer.wrap(record.payload()).getInt()
+                : 0;
+    }
+
+    /** Returns the names of the steps that the body has called after the step at a position has last failed. */
+    public static List<String> stepsAfter(int position, List<StoredRecord> history) {
+        int failure = history.size() - 1;
+        while (failure >= 0
+                && (history.get(failure).kind() != Kind.FAILURE
+                        || history.get(failure).position() != position)) {
+            failure--;
+        }
+        return Replay.stepsIn(history.subList(failure + 1, history.size()));
+    }
+}

@@ -1,0 +1,84 @@
+package dev.reknit.workflow.internal.history;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.WorkflowCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Finds and reports the messages that a run has not received. */
+public final class UnreadMessages {
+    private UnreadMessages() {}
+
+    /** Returns the unread messages for a key, oldest first and without their payloads. The key may have no run. */
+    public static List<Message> of(RunStore store, String name, String key) {
+        List<Message> sent = store.inbox().list(name, key);
+        StoredRun run = sent.isEmpty() ? null : store.find(name, key);
+        return run == null ? sent : among(sent, store.index().records(run));
+    }
+
+    /**
+     * Returns the messages that are not in a history. Without the encryption key, a record shows only the name of its
+     * message, and then stands for the oldest one with that name.
+     */
+    public static List<Message> among(List<Message> sent, List<StoredRecord> history) {
+        return withInternal(sent, history).stream()
+                .filter(each -> !each.isInternal())
+                .toList();
+    }
+
+    /** Like {@link #among}, but includes the outcomes of children. */
+    public static List<Message> withInternal(List<Message> sent, List<StoredRecord> history) {
+        Set<UUID> received = new HashSet<>();
+        Map<String, Integer> unidentified = new HashMap<>();
+        for (StoredRecord each : history) {
+            UUID id = each.kind() == StoredRecord.Kind.MESSAGE ? WaitRecords.messageId(each.payload()) : null;
+            if (id != null) {
+                received.add(id);
+            } else if (each.kind() == StoredRecord.Kind.MESSAGE) {
+                unidentified.merge(each.name(), 1, Integer::sum);
+            }
+        }
+        List<Message> unread = new ArrayList<>();
+        for (Message each : sent) {
+            if (!received.contains(each.id())
+                    && unidentified.merge(StoredRun.RECEIVING + each.topic(), -1, Integer::sum) < 0) {
+                unread.add(each);
+            }
+        }
+        return unread;
+    }
+
+    public static void reportEnded(List<Message> unread, Environment environment) {
+        count(unread)
+                .forEach((to, messages) -> environment.publish(
+                        WorkflowCode.WORKFLOW_MESSAGE_UNREAD.with(to.workflow, to.key, to.topic, messages)));
+    }
+
+    public static void reportExpired(List<Message> unread, Environment environment) {
+        count(unread)
+                .forEach((to, messages) -> environment.publish(
+                        WorkflowCode.WORKFLOW_MESSAGE_EXPIRED.with(to.workflow, to.key, to.topic, messages)));
+    }
+
+    private record Address(String workflow, String key, String topic) {}
+
+    private static Map<Address, Long> count(List<Message> messages) {
+        return messages.stream()
+                .filter(each -> !each.isInternal())
+                .collect(Collectors.groupingBy(
+                        each -> new Address(each.name(), each.key(), each.topic()),
+                        LinkedHashMap::new,
+                        Collectors.counting()));
+    }
+}

@@ -1,0 +1,171 @@
+package dev.reknit.workflow.internal.operator;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunReader.Activity;
+import dev.reknit.workflow.internal.RunReader.Awaited;
+import dev.reknit.workflow.internal.RunReader.Detail;
+import dev.reknit.workflow.internal.RunReader.Entry;
+import dev.reknit.workflow.internal.RunReader.Run;
+import dev.reknit.workflow.internal.RunReader.Summary;
+import dev.reknit.workflow.internal.RunStore.Count;
+import dev.reknit.workflow.internal.RunStore.Row;
+import dev.reknit.workflow.internal.RunStore.SlowStep;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.PatchMarks;
+import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.values.FailureReport;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Converts stored runs and records into the types of {@link RunReader}. */
+public final class RunViews {
+    private static final int PAGE = 10_000;
+    private static final String ENCRYPTED = "(encrypted; pass --key-file or --key-variable)";
+    private static final int MAX_AWAITED = 5;
+    private static final Pattern LABEL = Pattern.compile("(.*?) \"(.*?)\"(?:\n|\\z)", Pattern.DOTALL);
+
+    private RunViews() {}
+
+    public static Run of(StoredRun run) {
+        return new Run(
+                run.name(),
+                run.key(),
+                run.version(),
+                run.shownState(),
+                run.created(),
+                run.due(),
+                run.cancelled(),
+                PatchMarks.removeFrom(run.reason()));
+    }
+
+    public static Entry of(StoredRecord record) {
+        return new Entry(
+                record.position(),
+                record.kind().name(),
+                record.name(),
+                record.time(),
+                Math.max(0, record.attempt()),
+                record.error());
+    }
+
+    public static Detail detail(StoredRecord record) {
+        if (Published.is(record)) {
+            return new Detail(of(record), record.payload().length == 0 ? ENCRYPTED : Published.text(record), "");
+        }
+        if (record.kind() == Kind.AWAIT) {
+            return new Detail(of(record), WaitRecords.awaitedIn(record), "");
+        }
+        if (!record.error().isEmpty() && record.payload().length == 0 && record.kind() != Kind.UNDO) {
+            return new Detail(of(record), ENCRYPTED, "");
+        }
+        FailureReport report = FailureReport.in(record);
+        return report == null ? new Detail(of(record), "", "") : new Detail(of(record), report.text(), report.trace());
+    }
+
+    /** Returns the text by which the record of a wait names its first few children. */
+    public static String labels(Stream<Awaited> children) {
+        return children.limit(MAX_AWAITED)
+                .map(each -> each.name() + " \"" + each.key() + "\"")
+                .collect(Collectors.joining("\n"));
+    }
+
+    public static List<Awaited> awaited(Detail record) {
+        return LABEL.matcher(record.entry().kind().equals(Kind.AWAIT.name()) ? record.message() : "")
+                .results()
+                .map(each -> new Awaited(each.group(1), each.group(2)))
+                .toList();
+    }
+
+    /** Returns the step or child that the last record of a run names as the source of its exception. */
+    public static String origin(StoredRecord last) {
+        ChildFailure child = ChildFailure.in(last);
+        return child != null ? child.step() : last.kind() == Kind.END ? last.name() : "";
+    }
+
+    public static Summary summary(Row row) {
+        StoredRun run = row.run();
+        StoredRecord last = row.last();
+        if (last == null) {
+            return withoutRecords(of(run));
+        }
+        Activity activity = activity(row, last.kind());
+        SlowStep slow = run.isActive() ? row.step() : null;
+        boolean explains = activity == Activity.RETRYING
+                || run.state() == RunState.FAILED
+                || (run.state() == RunState.BLOCKED && last.kind() == Kind.BLOCK);
+        String step = switch (activity) {
+            case RETRYING -> last.name();
+            case RECEIVING -> last.name().substring(StoredRun.RECEIVING.length());
+            default -> origin(last);
+        };
+        return new Summary(
+                of(run),
+                activity,
+                last.time(),
+                slow == null ? step : slow.name(),
+                slow == null ? 0 : slow.since(),
+                activity == Activity.RETRYING ? last.attempt() : 0,
+                explains ? last.error() : "",
+                explains ? detail(last).message() : "",
+                row.owner());
+    }
+
+    private static Activity activity(Row row, Kind last) {
+        StoredRun run = row.run();
+        boolean parked = run.state() == RunState.WAITING
+                || (run.state() == RunState.UNDOING && run.reason().equals(StoredRun.RETRYING));
+        if (!run.isActive()) {
+            return Activity.NONE;
+        }
+        if (!parked && row.owner().isEmpty()) {
+            return Activity.STRANDED;
+        }
+        if (last == Kind.ATTEMPT) {
+            return Activity.RETRYING;
+        }
+        if (row.step() == null && (last == Kind.SLEEP || last == Kind.AWAIT)) {
+            return last == Kind.SLEEP ? Activity.SLEEPING : Activity.RECEIVING;
+        }
+        return parked ? Activity.QUEUED : Activity.EXECUTING;
+    }
+
+    public static Summary withoutRecords(Run run) {
+        return new Summary(run, Activity.NONE, run.created(), "", 0, 0, "", "", "");
+    }
+
+    public static Stream<Run> all(RunReader reader) {
+        return Stream.iterate(reader.list(null, null, "", "", PAGE), page -> !page.isEmpty(), page -> {
+                    Run last = page.get(page.size() - 1);
+                    return reader.list(null, null, last.name(), last.key(), PAGE);
+                })
+                .flatMap(List::stream);
+    }
+
+    /** A run that keeps its thread is never overdue. */
+    private static long dueOf(Run run) {
+        return run.reason().equals(StoredRun.KEEPS_THREAD) ? Long.MAX_VALUE : run.due();
+    }
+
+    public static List<Count> count(Stream<Run> runs) {
+        Map<String, Count> counts = new TreeMap<>();
+        runs.forEach(run -> counts.merge(
+                run.name() + "#" + run.version() + run.state(),
+                new Count(run.name(), run.version(), run.state(), 1, dueOf(run)),
+                (sum, one) -> new Count(
+                        sum.name(),
+                        sum.version(),
+                        sum.state(),
+                        sum.runs() + 1,
+                        Math.min(sum.oldestDue(), one.oldestDue()))));
+        return List.copyOf(counts.values());
+    }
+}

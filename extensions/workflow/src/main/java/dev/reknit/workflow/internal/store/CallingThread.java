@@ -1,0 +1,44 @@
+package dev.reknit.workflow.internal.store;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.workflow.internal.Hooks;
+import java.util.function.BooleanSupplier;
+
+/** Reads the transaction of the current thread, binds its environment, and rethrows its exceptions. */
+public final class CallingThread {
+    private CallingThread() {}
+
+    /**
+     * Binds an environment to a background thread. The system environment is not bound, since that would only disable
+     * the fast paths.
+     */
+    public static Environment.Binding bind(Environment environment) {
+        return environment == Environment.system() ? () -> {} : environment.bind();
+    }
+
+    public static boolean inTransaction() {
+        return inOwnTransaction() || Hooks.IN_TRANSACTION.stream().anyMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    /** Runs a task when the atomic unit of this thread has ended, or now if there is none. */
+    public static void afterTransaction(Runnable task) {
+        if (AtomicUnit.current() == null) {
+            task.run();
+        } else {
+            UndoLog.afterScopes(task);
+        }
+    }
+
+    public static boolean inOwnTransaction() {
+        return AtomicUnit.current() != null
+                || Deciders.of(Environment.current()).current() != null;
+    }
+
+    @SuppressWarnings("unchecked") // The workflow method declares the exception.
+    public static <T extends Throwable> T rethrow(Throwable failure) throws T {
+        throw (T) failure;
+    }
+}

@@ -1,0 +1,60 @@
+package dev.reknit.workflow.internal.store;
+
+import dev.reknit.CheckpointDeadlockException;
+import dev.reknit.LockTimeoutException;
+import dev.reknit.OutcomeUnknownException;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.workflow.internal.FencedException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Classifies the failures of an atomic step: a failure is either the step's outcome, or makes its run wait. */
+public final class CommitFailures {
+    /** SQL states of invalid data, violated constraints, and errors that triggers raise. */
+    private static final List<String> REJECTIONS = List.of("09", "22", "23", "27", "2F", "38", "44", "45", "P0");
+
+    /**
+     * The SQL state with which PostgreSQL rejects any statement that follows a failed statement in the same
+     * transaction.
+     */
+    private static final String ABORTED = "25P02";
+
+    private static final int MAX_CAUSES = 20;
+
+    private CommitFailures() {}
+
+    /** Returns whether the step was rolled back because an object was busy. */
+    public static boolean isContention(Throwable failure) {
+        return failure instanceof LockTimeoutException || failure instanceof CheckpointDeadlockException;
+    }
+
+    /** Returns whether the step has caught the failure of a statement that aborted its transaction. */
+    public static boolean isAborted(Throwable failure) {
+        return sqlState(failure).equals(ABORTED);
+    }
+
+    /** Returns whether a commit has failed because of the store, and not because of the step's changes. */
+    public static boolean isOfStore(Throwable failure) {
+        return causes(failure)
+                .anyMatch(each -> each instanceof OutcomeUnknownException
+                        || each instanceof FencedException
+                        || (each instanceof StoreException
+                                && !isAborted(each)
+                                && REJECTIONS.stream().noneMatch(sqlState(each)::startsWith)));
+    }
+
+    private static String sqlState(Throwable failure) {
+        return causes(failure)
+                .map(each -> each instanceof SQLException sql ? Objects.toString(sql.getSQLState(), "") : "")
+                .filter(each -> !each.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The transactions that the writes of a run join. The store's own types were released in the parent package. Start
+ * reading at {@link dev.reknit.workflow.internal.RunStore}.
+ */
+@NullMarked
+package dev.reknit.workflow.internal.store;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,161 @@
+package dev.reknit.workflow.internal.testing;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.journal.WorkflowHooks;
+import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Simulation;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.engine.Engine;
+import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.TestSupport;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The test support of one engine. An engine that a test has created runs in virtual time alone. An engine of a
+ * container outlives the test, and {@linkplain #follow follows} its time instead. Thread-safe.
+ */
+public final class EngineUnderTest implements TestSupport {
+    private final Engine engine;
+
+    /** The virtual time that a test adds to the real time of the engine; null if there is none. */
+    private volatile @Nullable Simulation followed;
+
+    /** The threads that wait for the followed time. */
+    private final Set<Thread> sleepersOfTest = ConcurrentHashMap.newKeySet();
+
+    /** Null unless a test controls the time, or adds to it. */
+    private volatile @Nullable SimulatedRuns simulated;
+
+    private final ThreadLocal<@Nullable Simulation> testOfThread = new ThreadLocal<>();
+
+    public EngineUnderTest(Engine engine) {
+        this.engine = engine;
+        simulated = engine.simulation == null ? null : new SimulatedRuns(engine.simulation, engine::wakePoller);
+    }
+
+    /**
+     * Adds the virtual time that passes from now on to the real time, until the result is closed. The engine outlives
+     * the test, and the next test expects the real date again.
+     */
+    public synchronized Environment.Binding follow(Clock virtual, Simulation test) {
+        if (engine.isClosed() || simulated != null) {
+            return () -> {};
+        }
+        long began = virtual.nanoTime();
+        engine.store.putAhead(() -> TimeUnit.NANOSECONDS.toMillis(virtual.nanoTime() - began));
+        SimulatedRuns runs = new SimulatedRuns(test, engine::wakePoller);
+        followed = test;
+        simulated = runs;
+        return () -> {
+            runs.close();
+            followed = null;
+            releaseSleepers();
+            engine.store.putAhead(() -> 0);
+            engine.resetTimes();
+            simulated = null;
+        };
+    }
+
+    /** The runs outlive the test, which must not report their threads as its own. */
+    private void releaseSleepers() {
+        long began = System.nanoTime();
+        while (!sleepersOfTest.isEmpty() && System.nanoTime() - began < Engine.DRAIN_NANOS) {
+            sleepersOfTest.forEach(LockSupport::unpark);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
+    @Override
+    public Runnable inBackground(Runnable task) {
+        Simulation test = followed;
+        if (test == null) {
+            return task;
+        }
+        return test.inBackground(() -> {
+            testOfThread.set(test);
+            try {
+                task.run();
+            } finally {
+                testOfThread.remove();
+            }
+        });
+    }
+
+    @Override
+    public @Nullable Simulation followed() {
+        return followed;
+    }
+
+    @Override
+    public boolean await(
+            BooleanSupplier isDue, BooleanSupplier endsEarly, BiConsumer<Simulation, BooleanSupplier> wait) {
+        if (engine.simulation != null) {
+            wait.accept(engine.simulation, endsEarly);
+            return true;
+        }
+        Simulation test = followed;
+        if (test == null || test != testOfThread.get()) { // A test does not wait for an execution that is older.
+            return false;
+        }
+        sleepersOfTest.add(Thread.currentThread());
+        try {
+            if (followed == test) {
+                wait.accept(test, () -> followed != test || isDue.getAsBoolean() || endsEarly.getAsBoolean());
+            }
+        } finally {
+            sleepersOfTest.remove(Thread.currentThread());
+        }
+        return followed == test;
+    }
+
+    @Override
+    public void answer(LongSupplier task) {
+        SimulatedRuns runs = simulated;
+        if (runs != null) {
+            runs.answer(task);
+        }
+    }
+
+    @Override
+    public void remember(
+            StoredRun run, RunState state, long keep, String reason, StoredRecord last, List<StoredRecord> history) {
+        SimulatedRuns runs = simulated;
+        if (runs != null) {
+            runs.remember(run, state, engine.store.now() + keep, reason, last, history);
+        }
+    }
+
+    @Override
+    public @Nullable Ended expired(StoredRun run) {
+        SimulatedRuns runs = simulated;
+        return runs == null ? null : runs.expired(run, engine.store.now());
+    }
+
+    @Override
+    public Function<Execution, Mocks> mocks(@Nullable ClassLoader loader) {
+        MockitoAccess mockito = MockitoAccess.of(loader);
+        if (mockito != null) {
+            WorkflowHooks.replaceReceivers(MockedSteps::receiverOfStep);
+        }
+        return execution -> new MockedSteps(execution, mockito);
+    }
+
+    @Override
+    public void close() {
+        SimulatedRuns runs = simulated;
+        if (runs != null) {
+            runs.close();
+        }
+    }
+}

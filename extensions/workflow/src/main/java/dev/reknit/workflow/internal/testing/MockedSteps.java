@@ -1,0 +1,196 @@
+package dev.reknit.workflow.internal.testing;
+
+import dev.reknit.Atomic;
+import dev.reknit.Journaled;
+import dev.reknit.Step;
+import dev.reknit.runtime.Declared;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.Execution.Outcome;
+import dev.reknit.workflow.internal.execution.Execution.Undo;
+import dev.reknit.workflow.internal.execution.Halt;
+import dev.reknit.workflow.internal.execution.Overrides;
+import dev.reknit.workflow.internal.execution.TestSupport;
+import dev.reknit.workflow.internal.values.Fingerprint;
+import dev.reknit.workflow.internal.values.Values;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a test mock the steps of a workflow. A Mockito stub bypasses the woven code that records a step, so every replay
+ * would call it again. The workflow therefore calls a proxy of the mock, the <em>stand-in</em>, which calls the stub
+ * once for each run and repeats its outcome in a replay. The outcomes stay in memory, like the mock, so they need not
+ * be saveable and the history does not change.
+ */
+public final class MockedSteps implements TestSupport.Mocks {
+    private static final Map<Object, Map<Call, Stubbed>> OUTCOMES = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private final Execution execution;
+    private final @Nullable MockitoAccess mockito;
+    private final Map<Method, Integer> calls = new HashMap<>();
+
+    /** The first step that a mock has answered although the history has its record next. */
+    private @Nullable Method skipped;
+
+    /** The call of a method with a number, in the history of a run that follows some earlier records. */
+    private record Call(UUID run, long earlierRecords, Method method, int number) {}
+
+    /** The outcome of a stub, with a copy of its result from before the body could change it. */
+    private record Stubbed(
+            Outcome outcome,
+            Values values,
+            Fingerprint original,
+            @Nullable Object copy) {
+        static Stubbed of(Outcome outcome, Method method) {
+            Values values = new Values(method);
+            return new Stubbed(outcome, values, fingerprint(outcome), values.copy(outcome.value()));
+        }
+
+        private static Fingerprint fingerprint(Outcome outcome) {
+            return Fingerprint.of(new @Nullable Object[] {outcome.value()});
+        }
+
+        /** Prefers the result itself, which may be a mock too. */
+        Outcome replayed() {
+            return original.equals(fingerprint(outcome)) ? outcome : new Outcome(values.copy(copy), null);
+        }
+    }
+
+    MockedSteps(Execution execution, @Nullable MockitoAccess mockito) {
+        this.execution = execution;
+        this.mockito = mockito;
+    }
+
+    public static MockedSteps of(Execution execution) {
+        return (MockedSteps) execution.mocks;
+    }
+
+    /** Returns a stand-in if the receiver is a mock and this thread is in a body; otherwise the receiver. */
+    static Object receiverOfStep(Object receiver) {
+        Execution execution = Execution.current();
+        MockitoAccess mockito = execution == null ? null : of(execution).mockito;
+        if (execution == null || mockito == null || !mockito.isMock(receiver)) {
+            return receiver;
+        }
+        try {
+            return mockito.standIn(receiver, (method, arguments) -> {
+                Execution caller = Execution.current(); // A method reference may be invoked elsewhere.
+                return caller == null || caller.deferred != null
+                        ? MockitoAccess.call(receiver, method, arguments)
+                        : of(caller).step(receiver, method, arguments);
+            });
+        } catch (ReflectiveOperationException unusable) {
+            throw execution.block(
+                    receiver.getClass().getName() + " is a mock whose steps cannot be recorded; mock its collaborators",
+                    unusable);
+        }
+    }
+
+    private @Nullable Object step(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
+        Declared declared = Declared.of(method);
+        Step step = declared.annotation(Step.class);
+        if (step == null) {
+            return MockitoAccess.call(mock, method, arguments);
+        }
+        execution.checkHalt();
+        int before = execution.position();
+        Call call = next(method);
+        Outcome outcome = known(mock, call);
+        if (outcome == null) {
+            outcome = attempt(mock, method, arguments);
+            if (execution.position() != before) { // A spy has called the real step, which is recorded.
+                return outcome.get();
+            }
+            outcomes(mock).put(call, Stubbed.of(outcome, method));
+        }
+        StoredRecord next = execution.history().peek();
+        if (skipped == null
+                && next != null
+                && next.name().equals(step.name().isEmpty() ? method.getName() : step.name())) {
+            skipped = method;
+        }
+        boolean isRolledBack = outcome.failure() != null
+                && (declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null);
+        if (!step.undo().isEmpty() && !isRolledBack) {
+            Method undo = Overrides.findUndo(method, step.undo());
+            List<@Nullable Object> values = new ArrayList<>(Arrays.asList(arguments));
+            if (undo.getParameterCount() > arguments.length) {
+                values.add(Optional.ofNullable(outcome.value()));
+            }
+            execution.undos.push(new Undo(Undo.UNRECORDED, undo, mock, values));
+        }
+        return outcome.get();
+    }
+
+    /** Returns why a replay of saved records has blocked its run. */
+    public String explain(Halt stop) {
+        return skipped == null
+                ? stop.reason
+                : "its step " + skipped.getName() + " is called on a mock of "
+                        + skipped.getDeclaringClass().getName()
+                        + ", which does not replay its record; serve a real object, since a replay executes no step";
+    }
+
+    /** Compensates a stubbed step. A mock without state cannot run a private method. */
+    @Override
+    public void undo(Undo undo) throws Throwable {
+        Object mock = Objects.requireNonNull(undo.self());
+        Call call = next(undo.method());
+        if (known(mock, call) != null
+                || (Modifier.isPrivate(undo.method().getModifiers())
+                        && !Objects.requireNonNull(mockito).isSpy(mock))) {
+            return;
+        }
+        execution.checkLive();
+        execution.enterStep();
+        try {
+            MockitoAccess.call(mock, undo.method(), undo.arguments().toArray());
+        } catch (Exception failure) {
+            throw execution.block("the undo method " + undo.method().getName() + " has failed", failure);
+        } finally {
+            execution.leaveStep();
+        }
+        outcomes(mock).put(call, Stubbed.of(new Outcome(null, null), undo.method()));
+    }
+
+    private Call next(Method method) {
+        return new Call(
+                execution.run.id(),
+                execution.continuation.earlierRecords(),
+                method,
+                calls.merge(method, 1, Integer::sum));
+    }
+
+    /** An operator's retry repeats a stub that has failed after the latest record. */
+    private @Nullable Outcome known(Object mock, Call call) {
+        Stubbed stubbed = outcomes(mock).get(call);
+        Outcome outcome = stubbed == null ? null : stubbed.replayed();
+        return outcome != null && outcome.failure() != null && execution.isRetried() && execution.isLive()
+                ? null
+                : outcome;
+    }
+
+    private static Outcome attempt(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
+        try {
+            return new Outcome(MockitoAccess.call(mock, method, arguments), null);
+        } catch (Exception failure) {
+            return new Outcome(null, failure);
+        }
+    }
+
+    private static Map<Call, Stubbed> outcomes(Object mock) {
+        return OUTCOMES.computeIfAbsent(mock, any -> new ConcurrentHashMap<>());
+    }
+}

@@ -1,0 +1,265 @@
+package dev.reknit.workflow.internal.values;
+
+import dev.reknit.Ephemeral;
+import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Instances;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.net.InetAddress;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts an exception into a tree of JDK values. The value of a field is encoded like the result of a step if that is
+ * possible. Otherwise it is taken apart, and each part that cannot be recorded becomes null.
+ */
+final class FailureWriter {
+    private static final int MAX_BYTES = 512 << 10;
+    private static final int MAX_TRACE_BYTES = 256 << 10;
+    private static final int MAX_MESSAGE = 65_536;
+    private static final int MAX_DEPTH = 40;
+    private static final int MAX_OMITTED = 5;
+
+    /** The bytes that each node counts in addition to its data, which limits the number of nodes. */
+    private static final int NODE_BYTES = 64;
+
+    private final Values ofStep;
+
+    /** The objects between the exception and the current value. A reference to one of them becomes null. */
+    private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private final Set<String> omitted = new LinkedHashSet<>();
+    private Values values;
+    private String message = "";
+    private int bytesLeft = MAX_BYTES;
+    private int traceBytesLeft = MAX_TRACE_BYTES;
+
+    FailureWriter(Values ofStep) {
+        this.ofStep = ofStep;
+        values = ofStep;
+    }
+
+    /** Returns the tree of an exception that a step or workflow has thrown. */
+    Object tree(Throwable failure) {
+        return Objects.requireNonNull(node(failure, Object.class, Set.of()));
+    }
+
+    /** Names the first fields whose values the tree lacks. */
+    String omitted() {
+        return omitted.stream().limit(MAX_OMITTED).collect(Collectors.joining(", "));
+    }
+
+    /** Returns the node for a value that a variable of the given type holds; null if the value is left out. */
+    private @Nullable Object node(@Nullable Object value, Class<?> variable, Set<Class<?>> declared) {
+        if (value == null || value instanceof Boolean || value instanceof Character || variable.isPrimitive()) {
+            return value;
+        }
+        if (value instanceof String text) {
+            return fits(text.getBytes(StandardCharsets.UTF_8).length) ? text : null;
+        }
+        if (value instanceof StackTraceElement[] trace) {
+            return trace(trace);
+        }
+        if (path.size() == MAX_DEPTH || !fits(0) || Credentials.isRequest(value.getClass()) || !path.add(value)) {
+            return null;
+        }
+        try {
+            if (value instanceof Throwable failure) {
+                return exception(failure);
+            }
+            if (value instanceof Class<?> type) {
+                return isNamed(type) ? new Object[] {FailureParts.CLASS, type.getName()} : null;
+            }
+            if (value instanceof URL url) {
+                String text = url.toString();
+                return fits(text.length()) ? new Object[] {FailureParts.URL, text} : null;
+            }
+            if (value instanceof InetAddress address) {
+                String text = address.toString(); // Unlike getHostName, this makes no lookup.
+                return new Object[] {
+                    FailureParts.ADDRESS, text.substring(0, text.lastIndexOf('/')), address.getAddress()
+                };
+            }
+            byte[] bytes = encoded(value);
+            if (bytes != null) {
+                return fits(bytes.length) ? new Object[] {FailureParts.VALUE, bytes} : null;
+            }
+            return parts(value, variable, declared);
+        } finally {
+            path.remove(value);
+        }
+    }
+
+    private boolean fits(int bytes) {
+        boolean fits = bytes + NODE_BYTES <= bytesLeft;
+        bytesLeft -= fits ? bytes + NODE_BYTES : 0;
+        return fits;
+    }
+
+    private Object exception(Throwable failure) {
+        Class<?> type = failure.getClass();
+        while (!isNamed(type)) {
+            type = Objects.requireNonNull(type.getSuperclass()); // No handler can name the class.
+        }
+        Values outerValues = values;
+        String outerMessage = message;
+        values = ofStep.within(type);
+        message = Objects.toString(FailureReport.rawMessage(failure), "");
+        Map<String, @Nullable Object> inherited = JdkFields.of(failure);
+        // The JVM derives this message from the failed instruction.
+        Object own = type == NullPointerException.class ? failure.getMessage() : inherited.get(JdkFields.MESSAGE);
+        inherited.remove(JdkFields.MESSAGE);
+        Object text = own instanceof String given
+                ? node(FailureReport.cut(given, MAX_MESSAGE), String.class, Set.of())
+                : null;
+        Map<String, @Nullable Object> fields = fields(failure, type, Set.of());
+        inherited.replaceAll((name, value) -> node(value, Object.class, Set.of()));
+        inherited.put(JdkFields.MESSAGE, text);
+        values = outerValues;
+        message = outerMessage;
+        return new Object[] {FailureParts.EXCEPTION, type.getName(), fields, inherited};
+    }
+
+    /** Returns whether another process finds a class by its name. */
+    private boolean isNamed(Class<?> type) {
+        try {
+            return !GeneratedClasses.isContainerMade(type.getName(), type.isSynthetic())
+                    && Class.forName(type.getName(), false, ofStep.loader) == type;
+        } catch (ClassNotFoundException | LinkageError hidden) {
+            return false;
+        }
+    }
+
+    private Object trace(StackTraceElement[] trace) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
+            out.writeObject(trace);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        traceBytesLeft -= bytes.size();
+        return new Object[] {FailureParts.TRACE, traceBytesLeft < 0 ? new byte[0] : bytes.toByteArray()};
+    }
+
+    /** Returns the value in the encoding of durable state; null if it cannot be written or read in that encoding. */
+    private byte @Nullable [] encoded(Object value) {
+        try {
+            byte[] bytes = values.encode(value, this::checkLibraryObject);
+            values.decode(bytes, 0);
+            return bytes;
+        } catch (RuntimeException | LinkageError unsupported) {
+            return null;
+        }
+    }
+
+    /**
+     * Rejects requests, and the objects that durable state would save as those of a library, but that must be taken apart. Durable
+     * state saves transient fields if the class is not serializable, and otherwise drops even the parts of the message.
+     */
+    private Object checkLibraryObject(Object object) {
+        if (Credentials.isRequest(object.getClass())) {
+            throw new IllegalArgumentException("a request");
+        }
+        boolean isPlain =
+                !(object instanceof Collection<?> || object instanceof Map<?, ?> || object instanceof Saveable)
+                        && !object.getClass().isArray()
+                        && StateTypes.codecOf(object.getClass()) == null;
+
+        for (Field each : isPlain ? FailureParts.fields(object.getClass()).values() : List.<Field>of()) {
+            Object value = Modifier.isTransient(each.getModifiers()) ? Instances.get(each, object) : null;
+            if (value != null && (!(object instanceof Serializable) || isInMessage(value))) {
+                throw new IllegalArgumentException("a transient field");
+            }
+        }
+        return object;
+    }
+
+    private boolean isInMessage(@Nullable Object value) {
+        return value instanceof String text && !text.isEmpty() && message.contains(text);
+    }
+
+    private @Nullable Object parts(Object value, Class<?> variable, Set<Class<?>> declared) {
+        Class<?> type = value.getClass();
+        try {
+            if (value instanceof Object[] array) {
+                return isNamed(type)
+                        ? elements(
+                                List.of(FailureParts.ARRAY, type.getName()),
+                                Stream.of(array),
+                                type.getComponentType(),
+                                declared)
+                        : null;
+            }
+            if (FailureParts.isAllowed(type, declared) && isNamed(type)) {
+                return new Object[] {
+                    FailureParts.OBJECT, RecordedHandles.storedName(type.getName()), fields(value, type, declared)
+                };
+            }
+            if (value instanceof Map<?, ?> map && variable.isAssignableFrom(LinkedHashMap.class)) {
+                Stream<?> entries = map.entrySet().stream().flatMap(each -> Stream.of(each.getKey(), each.getValue()));
+
+                return elements(List.of("map"), entries, Object.class, declared);
+            }
+            String kind = value instanceof Set<?> ? "set" : value instanceof Deque<?> ? "queue" : "list";
+            return value instanceof Collection<?> all
+                            && variable.isInstance(Objects.requireNonNull(FailureParts.CONTAINERS.get(kind))
+                                    .get())
+                    ? elements(List.of(kind), all.stream(), Object.class, declared)
+                    : null;
+        } catch (RuntimeException | LinkageError unreadable) {
+            return null; // A lazy collection, or a class with a field of a missing type.
+        }
+    }
+
+    private @Nullable Object elements(
+            List<String> head, Stream<?> elements, Class<?> variable, Set<Class<?>> declared) {
+        List<?> all = elements.limit(MAX_BYTES).toList();
+        if (!fits(all.size() * Long.BYTES)) {
+            return null;
+        }
+        List<@Nullable Object> node = new ArrayList<>(head);
+        all.forEach(each -> node.add(node(each, variable, declared)));
+        return node.toArray();
+    }
+
+    /**
+     * Returns the nodes of an object's fields. A transient field may hold a secret, so it is recorded only if it is a
+     * string that appears in the message, which is recorded anyway.
+     */
+    private Map<String, @Nullable Object> fields(Object owner, Class<?> type, Set<Class<?>> declared) {
+        Map<String, @Nullable Object> nodes = new LinkedHashMap<>();
+        FailureParts.fields(type).forEach((name, field) -> {
+            Object value = Instances.get(field, owner);
+            boolean isTransient =
+                    Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class);
+            if (isTransient ? isInMessage(value) : !Credentials.isOfRequest(field)) {
+                nodes.put(name, node(value, field.getType(), FailureParts.declaredWith(declared, field)));
+            }
+            if (value != null && nodes.get(name) == null) {
+                omitted.add(field.getDeclaringClass().getSimpleName() + "." + field.getName());
+            }
+        });
+        return nodes;
+    }
+}

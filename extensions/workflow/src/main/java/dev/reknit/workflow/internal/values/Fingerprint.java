@@ -1,0 +1,192 @@
+package dev.reknit.workflow.internal.values;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateCodec;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.workflow.ChildRun;
+import dev.reknit.workflow.WorkflowRun;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hash of arguments that is the same in every process, whatever the order of sets and maps. Objects that are not
+ * data, such as services, do not count.
+ *
+ * @param classes a hash of the names of the application's classes among them
+ * @param fields a hash of the names of their fields, or of the versions of their codecs
+ * @param hasHandle whether the hash covers the fields of a run's handle, which the agent makes saveable; not stored
+ */
+public record Fingerprint(long value, int classes, int fields, boolean hasHandle) {
+    public static final int BYTES = 16;
+
+    private static final int MAX_DEPTH = 32;
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return Failures.fields(type).stream()
+                    .filter(each -> !each.isAnnotationPresent(Ephemeral.class))
+                    .toList();
+        }
+    };
+
+    public static Fingerprint of(@Nullable Object[] arguments) {
+        Walk walk = new Walk(any -> 0);
+        return new Fingerprint(
+                walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode(), walk.hasHandle);
+    }
+
+    /**
+     * Hashes decoded arguments, for comparison within one process. All decoded arguments are data, so an argument
+     * without visible parts is hashed by its encoding.
+     */
+    public static long ofDecoded(@Nullable Object[] arguments, Values values) {
+        return new Walk(each -> text(new String(values.encode(each), StandardCharsets.ISO_8859_1))).hash(arguments, 0);
+    }
+
+    /**
+     * Returns whether this fingerprint equals the one at the start of a payload. Also returns true if the same classes
+     * now have different fields, since the hashes are then not comparable. Neither are those of a handle from another
+     * release, which has other classes.
+     */
+    public boolean matches(byte[] payload) {
+        ByteBuffer stored = ByteBuffer.wrap(payload);
+        return stored.getLong() == value || (stored.getInt() == classes ? stored.getInt() != fields : hasHandle);
+    }
+
+    public byte[] followedBy(byte[] rest) {
+        return ByteBuffer.allocate(BYTES + rest.length)
+                .putLong(value)
+                .putInt(classes)
+                .putInt(fields)
+                .put(rest)
+                .array();
+    }
+
+    private static long mix(long hash, long next) {
+        long mixed = (hash + 1) * 0x9E3779B97F4A7C15L + next;
+        mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
+        return mixed ^ (mixed >>> 27);
+    }
+
+    private static long text(String text) {
+        return text.chars().asLongStream().reduce(1, Fingerprint::mix);
+    }
+
+    private static final class Walk {
+        final Map<String, Integer> classes = new HashMap<>();
+        boolean hasHandle;
+
+        /**
+         * The hashes of visited objects, kept for each depth, so that the hash of a cycle does not depend on where the
+         * cycle was entered first.
+         */
+        private final Map<Object, long[]> known = new IdentityHashMap<>();
+
+        private final ToLongFunction<Object> opaque;
+
+        Walk(ToLongFunction<Object> opaque) {
+            this.opaque = opaque;
+        }
+
+        long hash(@Nullable Object value, int depth) {
+            if (value == null || depth == MAX_DEPTH) {
+                return 0;
+            } else if (value instanceof Enum<?> constant) {
+                return text(constant.name());
+            } else if (value instanceof java.util.Date date) {
+                return date.getTime();
+            } else if (value instanceof Pattern pattern) {
+                return mix(text(pattern.pattern()), pattern.flags());
+            } else if (isText(value)) {
+                return text(value.toString());
+            }
+            long[] hashes = known.computeIfAbsent(value, any -> new long[MAX_DEPTH]);
+            if (hashes[depth] == 0) {
+                hashes[depth] = mix(2, ofParts(value, depth + 1));
+            }
+            return hashes[depth];
+        }
+
+        private static boolean isText(Object value) {
+            String name = value.getClass().getName();
+            return value instanceof Path
+                    || (name.startsWith("java.")
+                            && (value instanceof Comparable<?>
+                                    || value instanceof Number
+                                    || value instanceof AtomicBoolean
+                                    || value instanceof Locale
+                                    || value instanceof java.util.Currency
+                                    || value instanceof java.util.BitSet
+                                    || name.startsWith("java.time.")
+                                    || (name.startsWith("java.util.Optional") && !(value instanceof Optional<?>))));
+        }
+
+        private long ofParts(Object value, int depth) {
+            Class<?> type = value.getClass();
+            if (value instanceof Optional<?> optional) {
+                return hash(optional.orElse(null), depth);
+            } else if (value instanceof AtomicReference<?> reference) {
+                return hash(reference.get(), depth);
+            } else if (value instanceof Map.Entry<?, ?> entry && type.getName().startsWith("java.")) {
+                return mix(hash(entry.getKey(), depth), hash(entry.getValue(), depth));
+            } else if (value instanceof Map<?, ?> map) {
+                return map.entrySet().stream()
+                        .mapToLong(each -> mix(hash(each.getKey(), depth), hash(each.getValue(), depth)))
+                        .sum();
+            } else if (value instanceof Collection<?> all) {
+                var hashes = all.stream().mapToLong(each -> hash(each, depth));
+                return all instanceof List<?> || all instanceof Deque<?>
+                        ? hashes.reduce(1, Fingerprint::mix)
+                        : hashes.sum();
+            } else if (type.isArray()) {
+                return IntStream.range(0, Array.getLength(value))
+                        .mapToLong(i -> hash(Array.get(value, i), depth))
+                        .reduce(1, Fingerprint::mix);
+            }
+            StateCodec<?> codec = StateTypes.codecOf(type);
+            if (codec != null) {
+                classes.put(codec.name(), codec.version());
+                return hash(parts(codec, value), depth);
+            }
+            return type.isRecord() || (value instanceof Saveable && !type.isAnnotationPresent(Checkpointed.class))
+                    ? ofFields(value, depth)
+                    : opaque.applyAsLong(value);
+        }
+
+        private static <T> List<@Nullable Object> parts(StateCodec<T> codec, Object value) {
+            return codec.parts(codec.type().cast(value));
+        }
+
+        private long ofFields(Object value, int depth) {
+            hasHandle |= value instanceof ChildRun<?> || value instanceof WorkflowRun;
+            long sum = 0;
+            int names = 0;
+            for (Field each : FIELDS.get(value.getClass())) {
+                names += each.getName().hashCode();
+                sum += mix(each.getName().hashCode(), hash(Instances.get(each, value), depth));
+            }
+            classes.put(value.getClass().getName(), names);
+            return sum;
+        }
+    }
+}

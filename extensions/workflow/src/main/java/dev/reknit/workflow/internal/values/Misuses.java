@@ -1,0 +1,45 @@
+package dev.reknit.workflow.internal.values;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.StateCaptureException;
+import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
+import dev.reknit.workflow.internal.StoredRun;
+import java.util.function.Supplier;
+
+/** Recognizes the exceptions with which Reknit reports a wrong use of workflows, and words some of them. */
+public final class Misuses {
+    /**
+     * Ends the message of the one rejection that depends on data. It must not change, because it identifies that
+     * rejection in the recorded exceptions of all releases.
+     */
+    public static final String KEY_IN_USE = " exists with other arguments. Repeat the same call, or use a new key";
+
+    private Misuses() {}
+
+    public static boolean isKeyInUse(Throwable failure) {
+        return failure instanceof RefusedCallException
+                && String.valueOf(failure.getMessage()).endsWith(KEY_IN_USE);
+    }
+
+    public static boolean is(Throwable failure) {
+        return StoredClasses.isMisuse(failure)
+                || failure instanceof RefusedCallException
+                || failure instanceof StateCaptureException;
+    }
+
+    /** Encodes or decodes a value of the application, and reports an unsupported one as a misuse. */
+    public static <T> T checking(Supplier<T> coding) {
+        try {
+            return coding.get();
+        } catch (IllegalArgumentException unsupported) {
+            throw (IllegalArgumentException) StoredClasses.wrongArgument(String.valueOf(unsupported.getMessage()))
+                    .initCause(unsupported);
+        }
+    }
+
+    public static RefusedCallException stillCancelling(StoredRun run) {
+        return new RefusedCallException(
+                "The run " + run.key() + " of " + run.name()
+                        + " is still being cancelled. Start it again after its end, outside of the transaction that cancels it");
+    }
+}

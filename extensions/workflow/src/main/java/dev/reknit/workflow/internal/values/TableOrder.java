@@ -1,0 +1,137 @@
+package dev.reknit.workflow.internal.values;
+
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.state.collections.TrackedKeySet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Hashtable;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the hash tables of one value by linked ones while the value is encoded, so that each copy iterates in the
+ * recorded order. A table that is rebuilt would have the order of its process: the hash codes of enum constants differ
+ * between processes, and {@code Set.of} and {@code Map.of} begin their iteration at a random place.
+ *
+ * <p>Concurrent, synchronized and identity tables have no linked subclass. Such a table keeps its class if its order is
+ * the same in every process, or if a declared type may need that class.
+ */
+final class TableOrder implements UnaryOperator<Object> {
+    private static final Pattern UNLINKED_TYPES =
+            Pattern.compile("java\\.util\\.(concurrent\\.Concurrent(Hash)?Map|Hashtable|Dictionary|IdentityHashMap)");
+
+    private static final ClassValue<Boolean> DECLARES_UNLINKED = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return Failures.fields(type).stream()
+                    .anyMatch(each -> namesUnlinked(each.getGenericType().getTypeName()));
+        }
+    };
+
+    private boolean keepsUnlinked;
+    private boolean hasTable;
+    private boolean hasConstructor;
+    private @Nullable Object unordered;
+
+    /** Creates the substitution for a value whose declared type names, or does not name, a table without links. */
+    TableOrder(boolean keepsUnlinked) {
+        this.keepsUnlinked = keepsUnlinked;
+    }
+
+    static boolean namesUnlinked(String typeName) {
+        return UNLINKED_TYPES.matcher(typeName).find();
+    }
+
+    /** Returns the object to write. Each object is passed before the objects that it refers to. */
+    @Override
+    public Object apply(Object object) {
+        Collection<?> keys = keysOf(object);
+        if (keys == null) {
+            hasConstructor |= object instanceof Record;
+            keepsUnlinked |= !object.getClass().isArray() && DECLARES_UNLINKED.get(object.getClass());
+            return object;
+        }
+        if (keys.size() < 2) {
+            return object;
+        }
+        hasTable = true;
+        if (isSalted(object)) {
+            return object instanceof Map<?, ?> map
+                    ? Collections.unmodifiableMap(new LinkedHashMap<>(map))
+                    : Collections.unmodifiableSet(new LinkedHashSet<>(keys));
+        }
+        boolean hasLinkedSubclass = object instanceof HashMap<?, ?> || object instanceof HashSet<?>;
+        if (isLinked(object) || (!hasLinkedSubclass && !dependsOnProcess(object, keys))) {
+            return object;
+        }
+        Object linked = object instanceof Map<?, ?> map ? new LinkedHashMap<>(map) : new LinkedHashSet<>(keys);
+        if (hasLinkedSubclass
+                || (!keepsUnlinked && Objects.requireNonNull(keysOf(linked)).size() == keys.size())) {
+            return linked;
+        }
+        unordered = object;
+        return object;
+    }
+
+    /** Returns whether a copy may contain a table whose order differs between processes. */
+    boolean isDoubtful() {
+        return unordered != null || (hasTable && hasConstructor);
+    }
+
+    /** Returns whether an object of a copy is a table whose order differs between processes. */
+    static boolean isUnordered(Object object) {
+        Collection<?> keys = keysOf(object);
+        return keys != null && keys.size() > 1 && !isLinked(object) && dependsOnProcess(object, keys);
+    }
+
+    /** Returns the keys of a hash table of the JDK, or of its tracked subclass; null for any other object. */
+    private static @Nullable Collection<?> keysOf(Object object) {
+        if (object instanceof Saveable) {
+            return null;
+        }
+        if (object instanceof Map<?, ?> map) {
+            boolean hashed = map instanceof HashMap<?, ?>
+                    || map instanceof ConcurrentHashMap<?, ?>
+                    || map instanceof Hashtable<?, ?>
+                    || map instanceof IdentityHashMap<?, ?>;
+            return hashed || isSalted(map) ? map.keySet() : null;
+        }
+        return object instanceof Set<?> set
+                        && (set instanceof HashSet<?>
+                                || set instanceof ConcurrentHashMap.KeySetView<?, ?>
+                                || set instanceof TrackedKeySet<?>
+                                || isSalted(set))
+                ? set
+                : null;
+    }
+
+    private static boolean isLinked(Object table) {
+        return table instanceof LinkedHashMap<?, ?> || table instanceof LinkedHashSet<?>;
+    }
+
+    /** Returns whether a set or map is one of {@code Set.of} or {@code Map.of}. */
+    private static boolean isSalted(Object table) {
+        return table.getClass().getEnclosingClass() == Set.of().getClass().getEnclosingClass();
+    }
+
+    private static boolean dependsOnProcess(Object table, Collection<?> keys) {
+        return isSalted(table)
+                || table instanceof IdentityHashMap<?, ?>
+                || !keys.stream().allMatch(each -> each instanceof String || each instanceof UUID || isNumber(each));
+    }
+
+    private static boolean isNumber(@Nullable Object key) {
+        return key instanceof Integer || key instanceof Long || key instanceof Character;
+    }
+}

@@ -1,0 +1,168 @@
+package dev.reknit.workflow.internal.values;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.encoding.CallDecoding;
+import dev.reknit.runtime.encoding.CallEncoding;
+import dev.reknit.runtime.encoding.CallShape;
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.journal.WorkflowHooks;
+import dev.reknit.workflow.internal.WorkflowCode;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the values of one method, each with the descriptions of its classes. Thread-safe. */
+public final class Values {
+    private static final int MAX_BYTES = 1 << 20;
+    private static final CallShape VALUE =
+            CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
+
+    private static volatile BooleanSupplier threadKeepsOrder = () -> false;
+
+    public final @Nullable ClassLoader loader;
+    private final StateTypes types;
+    private final List<Type> declared;
+    private final boolean declaresUnlinked;
+    private final Map<Class<?>, Values> ofExceptions = new ConcurrentHashMap<>();
+    private volatile boolean reportedOrder;
+
+    /** Encodes only the JDK's types, so it needs no class of the application. */
+    public static final Values PLAIN = new Values(null, Stream.empty());
+
+    public Values(Method method) {
+        this(
+                method.getDeclaringClass().getClassLoader(),
+                Stream.concat(Stream.of(method.getGenericReturnType()), Stream.of(method.getGenericParameterTypes())));
+    }
+
+    public Values(@Nullable ClassLoader loader, Stream<Type> declared) {
+        this.loader = loader;
+        this.declared = declared.toList();
+        declaresUnlinked = this.declared.stream().map(Type::getTypeName).anyMatch(TableOrder::namesUnlinked);
+        List<String> names = this.declared.stream()
+                .flatMap(each -> Stream.of(each.getTypeName().split("[<>,?\\[\\] ]+")))
+                .filter(each -> !each.startsWith("java."))
+                .toList();
+        types = StateTypes.of(loader, names, (type, key) -> {
+            throw new IllegalArgumentException("a " + type.getName() + " is a durable object; use its key instead");
+        });
+    }
+
+    /** Sets the condition under which a decoded Java record keeps the order of the sets and maps that it copies. */
+    public static void keepOrderIf(BooleanSupplier condition) {
+        threadKeepsOrder = condition;
+    }
+
+    /** Returns an encoding that also allows the types that the fields of an exception declare. */
+    Values within(Class<?> exception) {
+        return ofExceptions.computeIfAbsent(
+                exception, any -> new Values(loader, Stream.concat(declared.stream(), Stream.of(exception))));
+    }
+
+    public byte[] encode(@Nullable Object value) {
+        return encode(value, UnaryOperator.identity());
+    }
+
+    /** Encodes a value, with a substitute for each object that it refers to. */
+    public byte[] encode(@Nullable Object value, UnaryOperator<Object> substitute) {
+        if (value == null) {
+            return new byte[0];
+        }
+        TableOrder order = new TableOrder(declaresUnlinked);
+        byte[] bytes = write(value, each -> order.apply(substitute.apply(each)));
+        if (order.isDoubtful() && !reportedOrder && hasUnorderedTable(bytes, 0, true)) {
+            reportedOrder = true;
+            String names = declared.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
+            Environment.current().publish(WorkflowCode.WORKFLOW_ORDER_NOT_RECORDED.with(names));
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns whether a copy of a value has a table whose order differs between processes.
+     *
+     * @param keepsOrder whether woven records keep the order of the tables that they copy
+     */
+    public boolean hasUnorderedTable(byte[] bytes, int from, boolean keepsOrder) {
+        AtomicBoolean found = new AtomicBoolean();
+        try {
+            write(Objects.requireNonNull(decode(bytes, from, keepsOrder)), each -> {
+                found.compareAndSet(false, TableOrder.isUnordered(each));
+                return each;
+            });
+        } catch (RuntimeException unreadable) {
+            // The caller that needs the value reports this failure.
+        }
+        return found.get();
+    }
+
+    private byte[] write(Object value, UnaryOperator<Object> substitute) {
+        ClassTable classes = new ClassTable();
+        classes.allow(types);
+        CallEncoding encoding = new CallEncoding(classes);
+        encoding.begin().putReference(value);
+        int length = encoding.end((object, number) -> false, substitute);
+        if (length > MAX_BYTES) {
+            throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + MAX_BYTES
+                    + "; store it elsewhere, and use its key");
+        }
+        byte[] described = classes.describe(0);
+        return ByteBuffer.allocate(Integer.BYTES + described.length + length)
+                .putInt(described.length)
+                .put(described)
+                .put(encoding.bytes(), 0, length)
+                .array();
+    }
+
+    public @Nullable Object decode(byte[] bytes, int from) {
+        return decode(bytes, from, threadKeepsOrder.getAsBoolean());
+    }
+
+    private @Nullable Object decode(byte[] bytes, int from, boolean keepsOrder) {
+        if (from == bytes.length) {
+            return null;
+        }
+        int values = from + Integer.BYTES + ByteBuffer.wrap(bytes).getInt(from);
+        CallDecoding decoding = new CallDecoding(types);
+        decoding.classes(Arrays.copyOfRange(bytes, from + Integer.BYTES, values));
+        boolean before = WorkflowHooks.keepOrder(keepsOrder);
+        try {
+            return decoding.arguments(bytes, values, bytes.length, VALUE, VALUE, Map.of())[0];
+        } finally {
+            WorkflowHooks.keepOrder(before);
+        }
+    }
+
+    public Object[] decodeArray(byte[] bytes, int from) {
+        return (Object[]) Objects.requireNonNull(decode(bytes, from));
+    }
+
+    /**
+     * Returns why a result cannot be encoded. Rewords the encoder's message, which refers to every value as an
+     * argument.
+     */
+    public static String problemOfResult(RuntimeException failure) {
+        return String.valueOf(failure.getMessage()).replaceFirst("^An argument (.*); pass data$", "it $1; return data");
+    }
+
+    /** Returns a deep copy, or the value itself if it is not data. */
+    public @Nullable Object copy(@Nullable Object value) {
+        try {
+            return decode(encode(value), 0);
+        } catch (RuntimeException notData) {
+            return value;
+        }
+    }
+}

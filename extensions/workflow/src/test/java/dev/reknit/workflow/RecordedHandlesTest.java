@@ -1,0 +1,86 @@
+package dev.reknit.workflow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.reknit.Key;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
+import dev.reknit.runtime.Environment;
+import dev.reknit.workflow.internal.FailureCodec;
+import dev.reknit.workflow.internal.values.Fingerprint;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Records that refer to the handle of a run do not depend on the packages of the engine. */
+class RecordedHandlesTest extends VirtualTimeFixture {
+    @TempDir
+    Path folder;
+
+    @SuppressWarnings("serial")
+    static final class Late extends RuntimeException {
+        final WorkflowRun run;
+        final ChildRun<?> child;
+
+        Late(WorkflowRun run, ChildRun<?> child) {
+            this.run = run;
+            this.child = child;
+        }
+    }
+
+    static final class Orders {
+        @Workflow(name = "order")
+        void order(@Key String key) {
+            check(Workflows.startChild(() -> pack("box")));
+        }
+
+        @Workflow
+        String pack(@Key String key) {
+            return key;
+        }
+
+        @Step
+        void check(ChildRun<?> child) {
+            throw new Late(Workflows.find("order", "a").orElseThrow(), child);
+        }
+    }
+
+    @Override
+    protected void configure(Environment empty) {
+        empty.configuration().set("reknit.store.default.folder", folder.toString());
+    }
+
+    @Test
+    void handlesInAnException_keepTheirKeysAndStoredNames() {
+        Orders orders = new Orders();
+        Workflows.serve(orders);
+        start(() -> orders.order("a"));
+
+        Late restored = (Late) catchThrowable(() -> orders.order("a"));
+
+        assertThat(restored.run.key()).isEqualTo("a");
+        assertThat(restored.child.key()).isEqualTo("box");
+        assertThat(FailureCodec.inflated(store.history(store.find("order", "a")).get(2)))
+                .contains("workflow.internal.RunHandle", "workflow.internal.ChildRuns$Child");
+    }
+
+    private record FormerHandle(String key) {}
+
+    private record Handle(String key, String await) implements ChildRun<String> {}
+
+    @Test
+    void handleAsAnArgument_isComparedOnlyWithOneOfTheSameClasses() {
+        Fingerprint handle = fingerprint(new Handle("a", ""));
+        byte[] former = fingerprint(new FormerHandle("a")).followedBy(new byte[0]);
+
+        assertThat(handle.matches(former)).isTrue();
+        assertThat(fingerprint("a").matches(former)).isFalse();
+        assertThat(fingerprint(new Handle("b", "")).matches(handle.followedBy(new byte[0])))
+                .isFalse();
+    }
+
+    private static Fingerprint fingerprint(Object argument) {
+        return Fingerprint.of(new Object[] {argument});
+    }
+}
