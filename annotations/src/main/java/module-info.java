@@ -3,4 +3,5 @@ module dev.reknit {
     requires static org.jspecify;
 
     exports dev.reknit;
+    exports dev.reknit.preset;
 }

@@ -158,6 +158,7 @@ final class WeavingTransformer implements ClassFileTransformer {
     static boolean isReknit(String name) {
         return name.startsWith("dev/reknit/")
                 && (name.indexOf('/', 11) < 0
+                        || name.startsWith("dev/reknit/preset/")
                         || name.startsWith("dev/reknit/runtime/")
                         || name.startsWith("dev/reknit/aspectj/")
                         || name.startsWith("dev/reknit/weaver/")

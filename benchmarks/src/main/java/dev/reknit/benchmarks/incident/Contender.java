@@ -5,8 +5,8 @@ import static dev.reknit.runtime.Guard.policy;
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
-import dev.reknit.Resilient;
 import dev.reknit.Retry;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
 

@@ -36,7 +36,7 @@ public final class ReknitAspect {
 
     private static final String ON_CLASSES = "dev.reknit.Fallback || dev.reknit.Retry || dev.reknit.CircuitBreaker"
             + " || dev.reknit.RateLimit || dev.reknit.Timeout || dev.reknit.Bulkhead || dev.reknit.Hedge"
-            + " || dev.reknit.Checkpointed || dev.reknit.Resilient";
+            + " || dev.reknit.Checkpointed || dev.reknit.preset.Resilient";
 
     private static final String ON_METHODS =
             ON_CLASSES + " || dev.reknit.Redundant || dev.reknit.Journaled || dev.reknit.Atomic"
@@ -82,7 +82,7 @@ public final class ReknitAspect {
     @Pointcut("execution(!private !static * *(..)) && (@within(dev.reknit.Fallback) || @within(dev.reknit.Retry)"
             + " || @within(dev.reknit.CircuitBreaker) || @within(dev.reknit.RateLimit) || @within(dev.reknit.Timeout)"
             + " || @within(dev.reknit.Bulkhead) || @within(dev.reknit.Hedge) || @within(dev.reknit.Checkpointed)"
-            + " || @within(dev.reknit.Resilient))")
+            + " || @within(dev.reknit.preset.Resilient))")
     public void coveredByClass() {}
 
     /**

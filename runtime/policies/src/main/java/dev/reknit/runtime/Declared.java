@@ -1,7 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.Key;
-import dev.reknit.Resilient;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.annotation.Annotation;
@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Declared {
     static final String OURS = Key.class.getPackageName();
+    private static final String PRESETS = OURS.concat(".preset");
 
     /** The annotations that qualify the policies of a method. */
     static final List<String> QUALIFIERS = List.of("Classify", "Idempotent");
@@ -159,7 +160,7 @@ public final class Declared {
         if (own == null && code != null) {
             own = code.getAnnotation(type);
         }
-        boolean known = guards != null && type.getPackageName().equals(OURS) && !isAboutState(type);
+        boolean known = guards != null && isOurs(type) && !isAboutState(type);
         return own != null || known ? own : code == null ? sought(type) : ofClass(type);
     }
 
@@ -172,7 +173,12 @@ public final class Declared {
      * loading other annotation classes.
      */
     private static String ownName(Class<?> type) {
-        return type.getPackageName().equals(OURS) ? type.getSimpleName() : "";
+        return isOurs(type) ? type.getSimpleName() : "";
+    }
+
+    static boolean isOurs(Class<?> annotation) {
+        return annotation.getPackageName().equals(OURS)
+                || annotation.getPackageName().equals(PRESETS);
     }
 
     /** Returns the attributes of a policy's annotation that are written in the code or in a rule. */

@@ -73,7 +73,7 @@ public final class Guard {
     }
 
     /**
-     * Returns a policy with the defaults of its annotation, for {@link #of}. {@link dev.reknit.Resilient} stands for
+     * Returns a policy with the defaults of its annotation, for {@link #of}. {@link dev.reknit.preset.Resilient} stands for
      * those of its parts that the guard does not have otherwise.
      */
     public static <A extends Annotation> PolicySettings<A> policy(Class<A> annotation) {

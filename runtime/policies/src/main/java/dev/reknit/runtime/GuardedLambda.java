@@ -1,7 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.Key;
-import dev.reknit.Resilient;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;

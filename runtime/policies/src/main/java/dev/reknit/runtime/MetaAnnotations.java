@@ -1,6 +1,6 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Resilient;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.internal.CarriedAttributes;
 import java.lang.annotation.Annotation;
@@ -109,7 +109,7 @@ final class MetaAnnotations {
     private static void collect(AnnotatedElement element, Set<String> names, Set<Class<?>> seen) {
         for (Annotation each : element.getDeclaredAnnotations()) {
             Class<?> type = each.annotationType();
-            if (type.getPackageName().equals(Declared.OURS)) {
+            if (Declared.isOurs(type)) {
                 names.add(type.getSimpleName());
             } else if (mayCarry(type) && seen.add(type)) {
                 collect(type, names, seen);
@@ -122,9 +122,7 @@ final class MetaAnnotations {
      * their meta-annotations generates a proxy class for each.
      */
     private static boolean mayCarry(Class<?> annotation) {
-        return annotation != Guards.class
-                && !annotation.getName().startsWith("java.")
-                && !annotation.getPackageName().equals(Declared.OURS);
+        return annotation != Guards.class && !annotation.getName().startsWith("java.") && !Declared.isOurs(annotation);
     }
 
     /** Returns a carried annotation with the values that its carrier sets. */

@@ -1,6 +1,6 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Resilient;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;

@@ -2,9 +2,9 @@ package dev.reknit.runtime;
 
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
-import dev.reknit.Resilient;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.internal.ResilientParts;
 import java.lang.annotation.Annotation;

@@ -2,8 +2,8 @@ package com.acme.resilient;
 
 import dev.reknit.Fallback;
 import dev.reknit.Idempotent;
-import dev.reknit.Resilient;
 import dev.reknit.Retry;
+import dev.reknit.preset.Resilient;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.concurrent.CompletableFuture;

@@ -18,7 +18,7 @@ public final class Marks {
     public static final String SUPPRESSION = "Ledu/umd/cs/findbugs/annotations/SuppressFBWarnings;";
 
     /** The descriptor of the annotation that stands for four policies. */
-    public static final String RESILIENT = "Ldev/reknit/Resilient;";
+    public static final String RESILIENT = "Ldev/reknit/preset/Resilient;";
 
     /** The prefix of the names of generated members. */
     public static final String PREFIX = "reknit$";
@@ -64,11 +64,13 @@ public final class Marks {
     /** The methods of a record that replace {@code Set.copyOf} and {@code Map.copyOf} in its constructors. */
     public static final String COPY_OF = PREFIX + "copyOf";
 
-    /** Whether an internal name belongs to Reknit's API package or to its runtime. */
+    /** Whether an internal name belongs to Reknit's annotations or to its runtime. */
     public static boolean isOurs(String name) {
         int from = PACKAGE.length() - 1;
         return name.startsWith(PACKAGE.substring(1))
-                && (name.indexOf('/', from) < 0 || name.startsWith("runtime/", from));
+                && (name.indexOf('/', from) < 0
+                        || name.startsWith("preset/", from)
+                        || name.startsWith("runtime/", from));
     }
 
     private Marks() {}

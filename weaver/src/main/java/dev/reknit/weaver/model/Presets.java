@@ -1,6 +1,6 @@
 package dev.reknit.weaver.model;
 
-import dev.reknit.Resilient;
+import dev.reknit.preset.Resilient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the annotations that apply to the methods and lambdas of a class, and their origins. Not thread-safe. */
 final class Origins {
-    private static final String RESILIENT = "@dev.reknit.Resilient";
+    private static final String RESILIENT = "@dev.reknit.preset.Resilient";
 
     private final ClassModel type;
     private final ClassIndex index;

@@ -4,7 +4,7 @@ import dev.reknit.Classify;
 import dev.reknit.FormerNames;
 import dev.reknit.Key;
 import dev.reknit.Replicated;
-import dev.reknit.Resilient;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.DeferredWork;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.BreakerScope;
 import dev.reknit.Key;
-import dev.reknit.Resilient;
 import dev.reknit.Workflow;
+import dev.reknit.preset.Resilient;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;

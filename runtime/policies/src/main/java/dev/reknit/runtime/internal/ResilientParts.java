@@ -2,7 +2,7 @@ package dev.reknit.runtime.internal;
 
 import java.util.Map;
 
-/** How {@link dev.reknit.Resilient} maps to the policies that it stands for. The weaver and the runtime share it. */
+/** How {@link dev.reknit.preset.Resilient} maps to the policies that it stands for. The weaver and the runtime share it. */
 public final class ResilientParts {
     /**
      * Marks a set of attribute names as that of a part. The explicit attributes of a part are only those listed, although

@@ -2,7 +2,7 @@ package dev.reknit.runtime.resilient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.Resilient;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Deadline;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.FutureTask;

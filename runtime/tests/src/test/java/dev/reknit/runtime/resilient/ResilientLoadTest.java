@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
-import dev.reknit.Resilient;
 import dev.reknit.TimeoutException;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;

@@ -26,7 +26,7 @@ public final class WorkflowCheck implements Check {
             "Locked",
             "RateLimit",
             "Redundant",
-            "Resilient",
+            "preset/Resilient",
             "Retry",
             "Timeout");
 
@@ -63,7 +63,7 @@ public final class WorkflowCheck implements Check {
                 if (method.annotation("Ldev/reknit/" + each + ";").isPresent()) {
                     problems.error(
                             subject,
-                            "cannot be combined with @" + each
+                            "cannot be combined with @" + each.substring(each.indexOf('/') + 1)
                                     + "; move that to a step, or add @Step to make the method one durable call");
                 }
             }

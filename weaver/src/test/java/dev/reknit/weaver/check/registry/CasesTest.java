@@ -199,8 +199,7 @@ class CasesTest {
             "dev.reknit.Configured",
             "dev.reknit.Idempotent",
             "dev.reknit.InUnit",
-            "dev.reknit.Probe",
-            "dev.reknit.Resilient");
+            "dev.reknit.Probe");
 
     @Test
     void every_annotation_has_rules() throws Exception {

@@ -1,5 +1,16 @@
-package dev.reknit;
+package dev.reknit.preset;
 
+import dev.reknit.Backoff;
+import dev.reknit.BreakerScope;
+import dev.reknit.Bulkhead;
+import dev.reknit.BulkheadException;
+import dev.reknit.CircuitBreaker;
+import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.Classify;
+import dev.reknit.Idempotent;
+import dev.reknit.InUnit;
+import dev.reknit.Retry;
+import dev.reknit.Timeout;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
