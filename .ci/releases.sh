@@ -25,6 +25,16 @@ isolated_repository() {
     done
 }
 
+# gradle_home: installs Gradle and prints its folder; prints nothing without micromamba. The Gradle plugin is built only
+# against an installed Gradle. Only -Pslow runs that Gradle.
+gradle_home() {
+    local version=9.3.1
+    local home=$PWD/target/gradle/share/gradle-$version
+    command -v micromamba >/dev/null || return 0
+    [ -d "$home" ] || micromamba create -qy --no-deps -p "$PWD/target/gradle" -c conda-forge "gradle=$version" >&2 || return
+    echo "$home"
+}
+
 # logged FILE COMMAND...: writes the output of the command to the file, and prints its errors if it fails.
 logged() {
     local log=$1
