@@ -6,7 +6,10 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** The undo entries of a {@link TrackedArrayDeque}. */
+/**
+ * The undo entries of a {@link TrackedArrayDeque}. Each is logged before its change, which may then fail, so the old
+ * size shows whether an insertion or removal took place. Values are taken from the log in reverse order of writing.
+ */
 final class ArrayDequeUndo {
     static final Undo ADDED = new AddedUndo();
     static final Undo REMOVED = new RemovedUndo();
@@ -18,9 +21,9 @@ final class ArrayDequeUndo {
         @Override
         protected void undo(UndoLog log) {
             boolean first = log.takeNumber() != 0;
-            int size = (int) log.takeNumber();
+            int oldSize = (int) log.takeNumber();
             ArrayDeque<?> deque = (ArrayDeque<?>) Objects.requireNonNull(log.takeReference());
-            if (deque.size() > size) {
+            if (deque.size() > oldSize) {
                 Object added = first ? deque.pollFirst() : deque.pollLast();
                 Objects.requireNonNull(added);
             }
@@ -37,15 +40,16 @@ final class ArrayDequeUndo {
         @SuppressWarnings("unchecked")
         protected void undo(UndoLog log) {
             int index = (int) log.takeNumber();
-            int size = (int) log.takeNumber();
+            int oldSize = (int) log.takeNumber();
             Object element = Objects.requireNonNull(log.takeReference());
             ArrayDeque<Object> deque = (ArrayDeque<Object>) Objects.requireNonNull(log.takeReference());
-            if (deque.size() < size) {
-                restoreEntry(deque, element, index);
+            if (deque.size() < oldSize) {
+                insertAt(deque, element, index);
             }
         }
 
-        private static void restoreEntry(ArrayDeque<Object> deque, Object element, int index) {
+        /** Inserts an element by removing those between it and the nearer end, and adding them back. */
+        private static void insertAt(ArrayDeque<Object> deque, Object element, int index) {
             int behind = deque.size() - index;
             if (index < behind) {
                 Object[] before = new Object[index];

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The undo entries of a {@link TrackedArrayList}. */
+/**
+ * The undo entries of a {@link TrackedArrayList}. Each is logged before its change, which may then fail, so the old
+ * size shows whether an insertion or removal took place. Values are taken from the log in reverse order of writing.
+ */
 final class ArrayListUndo {
     static final Undo SET = new SetUndo();
     static final Undo REMOVED = new RemovedUndo();
@@ -33,11 +36,11 @@ final class ArrayListUndo {
         @Override
         @SuppressWarnings("unchecked")
         protected void undo(UndoLog log) {
-            int size = (int) log.takeNumber();
+            int oldSize = (int) log.takeNumber();
             int index = (int) log.takeNumber();
             Object old = log.takeReference();
             List<@Nullable Object> list = (List<@Nullable Object>) Objects.requireNonNull(log.takeReference());
-            if (list.size() < size) {
+            if (list.size() < oldSize) {
                 list.add(index, old);
             }
         }
@@ -53,11 +56,11 @@ final class ArrayListUndo {
         @Override
         @SuppressWarnings("unchecked")
         protected void undo(UndoLog log) {
-            int size = (int) log.takeNumber();
+            int oldSize = (int) log.takeNumber();
             int from = (int) log.takeNumber();
             @Nullable Object[] before = (@Nullable Object[]) Objects.requireNonNull(log.takeReference());
             ((TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference()))
-                    .restoreEntry(from, before, size);
+                    .restoreEntry(from, before, oldSize);
         }
 
         @Override

@@ -3,7 +3,7 @@ package dev.reknit.runtime.state.collections;
 /**
  * Preserves the order of keys within the bins of a small {@link java.util.HashMap}. That order depends on how a key was
  * added: {@code put} appends to a bin, while {@code merge} and similar methods prepend. The changed keys alone do not
- * reveal it, so a small table is saved whole after an insertion.
+ * reveal it, so a small table is written to the store whole after an insertion.
  *
  * @hidden Internal; not part of the API.
  */

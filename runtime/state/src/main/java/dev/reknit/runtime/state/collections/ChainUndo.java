@@ -15,7 +15,7 @@ abstract class ChainUndo extends CollectionUndo {
     private static final Undo CLEARED = new Cleared();
 
     /** Logs that a key is absent. */
-    static <K> void absent(LinkedHashTable<K, ?> chain, K key, UndoLog log) {
+    static <K> void logAbsent(LinkedHashTable<K, ?> chain, K key, UndoLog log) {
         log.begin(2, 0);
         log.put(chain);
         log.put(key);
@@ -23,7 +23,7 @@ abstract class ChainUndo extends CollectionUndo {
     }
 
     /** Logs an entry, its value and its position. */
-    static <K, V> void present(LinkedHashTable<K, V> chain, Link<K, V> link, UndoLog log) {
+    static <K, V> void logPresent(LinkedHashTable<K, V> chain, Link<K, V> link, UndoLog log) {
         log.begin(4, 0);
         log.put(chain);
         log.put(link);
@@ -33,7 +33,7 @@ abstract class ChainUndo extends CollectionUndo {
     }
 
     /** Logs the value of an entry that was removed from its map. */
-    static void orphan(Link<?, ?> link, UndoLog log) {
+    static void logDetached(Link<?, ?> link, UndoLog log) {
         log.begin(2, 0);
         log.put(link);
         log.put(link.value);
@@ -41,7 +41,7 @@ abstract class ChainUndo extends CollectionUndo {
     }
 
     /** Logs the whole table, before it is cleared. */
-    static <K, V> void cleared(
+    static <K, V> void logAll(
             LinkedHashTable<K, V> chain,
             HashMap<K, Link<K, V>> table,
             @Nullable Link<K, V> head,
@@ -56,18 +56,19 @@ abstract class ChainUndo extends CollectionUndo {
     }
 
     @SuppressWarnings("unchecked")
-    private static LinkedHashTable<@Nullable Object, @Nullable Object> chain(UndoLog log) {
+    private static LinkedHashTable<@Nullable Object, @Nullable Object> takeTable(UndoLog log) {
         return (LinkedHashTable<@Nullable Object, @Nullable Object>) Objects.requireNonNull(log.takeReference());
     }
 
     @SuppressWarnings("unchecked")
-    private static @Nullable Link<@Nullable Object, @Nullable Object> link(UndoLog log) {
+    private static @Nullable Link<@Nullable Object, @Nullable Object> takeLink(UndoLog log) {
         return (@Nullable Link<@Nullable Object, @Nullable Object>) log.takeReference();
     }
 
+    /** Returns the changed collection, given the undo entry's first and last reference; this if unknown. */
     @Override
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-        return first instanceof LinkedHashTable<?, ?> chain ? chain.owner() : this;
+        return first instanceof LinkedHashTable<?, ?> chain ? chain.collection() : this;
     }
 
     @Override
@@ -79,17 +80,17 @@ abstract class ChainUndo extends CollectionUndo {
         @Override
         protected void undo(UndoLog log) {
             Object key = log.takeReference();
-            chain(log).drop(key);
+            takeTable(log).drop(key);
         }
     }
 
     private static final class Present extends ChainUndo {
         @Override
         protected void undo(UndoLog log) {
-            Link<@Nullable Object, @Nullable Object> successor = link(log);
+            Link<@Nullable Object, @Nullable Object> successor = takeLink(log);
             Object value = log.takeReference();
-            Link<@Nullable Object, @Nullable Object> link = Objects.requireNonNull(link(log));
-            chain(log).restore(link, value, successor);
+            Link<@Nullable Object, @Nullable Object> link = Objects.requireNonNull(takeLink(log));
+            takeTable(log).restore(link, value, successor);
         }
     }
 
@@ -97,9 +98,10 @@ abstract class ChainUndo extends CollectionUndo {
         @Override
         protected void undo(UndoLog log) {
             Object value = log.takeReference();
-            Objects.requireNonNull(link(log)).value = value;
+            Objects.requireNonNull(takeLink(log)).value = value;
         }
 
+        /** Returns false: a removed entry belongs to no map, so a commit has nothing to save for it. */
         @Override
         protected boolean isAboutState() {
             return false;
@@ -110,10 +112,11 @@ abstract class ChainUndo extends CollectionUndo {
         @SuppressWarnings("unchecked")
         @Override
         protected void undo(UndoLog log) {
-            Link<@Nullable Object, @Nullable Object> tail = link(log);
-            Link<@Nullable Object, @Nullable Object> head = link(log);
+            Link<@Nullable Object, @Nullable Object> tail = takeLink(log);
+            Link<@Nullable Object, @Nullable Object> head = takeLink(log);
             Object table = Objects.requireNonNull(log.takeReference());
-            chain(log).restore((HashMap<@Nullable Object, Link<@Nullable Object, @Nullable Object>>) table, head, tail);
+            takeTable(log)
+                    .restore((HashMap<@Nullable Object, Link<@Nullable Object, @Nullable Object>>) table, head, tail);
         }
     }
 }

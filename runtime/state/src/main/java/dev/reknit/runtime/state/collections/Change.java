@@ -29,6 +29,7 @@ abstract class Change {
     }
 
     private static final class ChangeUndo extends Undo {
+        /** Excludes the entry from the hashes by which a replayed call is compared with the original. */
         @Override
         protected boolean isIn(Digested which) {
             return false;

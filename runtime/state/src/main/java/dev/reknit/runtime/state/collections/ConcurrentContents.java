@@ -19,7 +19,7 @@ final class ConcurrentContents<K, V> extends MapContents<K, V> {
     }
 
     @Override
-    Marked owner() {
+    Marked collection() {
         return map;
     }
 
@@ -35,6 +35,7 @@ final class ConcurrentContents<K, V> extends MapContents<K, V> {
         return map.allValues();
     }
 
+    /** Returns whether a replay iterates in the same order. The order of several keys is unpredictable here. */
     @Override
     boolean hasSteadyOrder() {
         return map.size() <= 1;
@@ -42,11 +43,12 @@ final class ConcurrentContents<K, V> extends MapContents<K, V> {
 
     /** Logs nothing: the views and their entries call the map's own methods, which log. */
     @Override
-    void removing(@Nullable Object key, UndoLog log) {}
+    void saveBeforeRemoval(@Nullable Object key, UndoLog log) {}
 
     @Override
-    void setting(Map.Entry<K, V> entry, UndoLog log) {}
+    void saveBeforeSetValue(Map.Entry<K, V> entry, UndoLog log) {}
 
+    /** Removes an iterator's last key. Within a scope this goes through the map, as the JDK's iterator cannot log. */
     @Override
     void remove(@Nullable Object key, Iterator<?> iterator) {
         if (UndoLog.current() == null) {
@@ -56,7 +58,7 @@ final class ConcurrentContents<K, V> extends MapContents<K, V> {
         }
     }
 
-    /** Treats every key as stable, since the map is never copied as a whole. */
+    /** Treats every hash code as constant, since a mutable one would make a scope copy the whole map. */
     @Override
     boolean hasStableHash(Object key) {
         return true;

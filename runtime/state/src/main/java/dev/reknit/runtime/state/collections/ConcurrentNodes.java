@@ -18,16 +18,16 @@ final class ConcurrentNodes<E> extends SpliceSource {
     /** The elements. Other classes may read this deque, but must not change it. */
     final ConcurrentLinkedDeque<E> deque = new ConcurrentLinkedDeque<>();
 
-    private final AtomicInteger changing = new AtomicInteger();
-    private final Marked owner;
+    private final AtomicInteger changesInProgress = new AtomicInteger();
+    private final Marked collection;
 
-    ConcurrentNodes(Marked owner) {
-        this.owner = owner;
+    ConcurrentNodes(Marked collection) {
+        this.collection = collection;
     }
 
     /** Adds an element at one end, and marks the logged change, if any, as done. */
     void add(E element, boolean first, @Nullable Change change) {
-        boolean counted = begin();
+        boolean counted = beginChange();
         if (first) {
             deque.addFirst(element);
         } else {
@@ -36,45 +36,46 @@ final class ConcurrentNodes<E> extends SpliceSource {
         if (change != null) {
             change.done = true;
         }
-        splicedAtEnd(first, !first, 0, 1);
-        end(counted);
+        reportLinkedSplice(first, !first, /* removed= */ 0, /* added= */ 1);
+        endChange(counted);
     }
 
     /** Appends elements, and marks the logged change, if any, as done. */
     boolean addAll(Object[] added, @Nullable Change change) {
-        boolean counted = begin();
+        boolean counted = beginChange();
         boolean any = deque.addAll(new HandedArray<E>(added));
         if (change != null) {
             change.done = any;
         }
-        splicedAtEnd(false, true, 0, added.length);
-        end(counted);
+        reportLinkedSplice(/* atHead= */ false, /* atTail= */ true, /* removed= */ 0, /* added= */ added.length);
+        endChange(counted);
         return any;
     }
 
     /** Removes the first element, and notes it in the logged change, if any. */
     @Nullable
     E poll(@Nullable Taken change) {
-        boolean counted = begin();
+        boolean counted = beginChange();
         E polled = deque.pollFirst();
         if (polled != null) {
             if (change != null) {
-                change.first(polled);
+                change.headRemoved(polled);
             }
-            spliced(0, 1, 0);
+            reportSplice(0, /* removed= */ 1, /* added= */ 0);
         }
-        end(counted);
+        endChange(counted);
         return polled;
     }
 
     /** Removes the last occurrence of an object. */
     void removeLast(Object element) {
-        boolean counted = begin();
-        Offered.Same same = new Offered.Same(element, 0);
+        boolean counted = beginChange();
+        Offered.Same same = new Offered.Same(element, /* from= */ 0); // Matches by identity.
         if (deque.removeLastOccurrence(same)) {
-            splicedAtEnd(false, same.passed() == 0, 1, 0);
+            reportLinkedSplice(
+                    /* atHead= */ false, /* atTail= */ same.skipped() == 0, /* removed= */ 1, /* added= */ 0);
         }
-        end(counted);
+        endChange(counted);
     }
 
     /**
@@ -82,43 +83,43 @@ final class ConcurrentNodes<E> extends SpliceSource {
      * was found.
      */
     boolean removeFirst(Object element, int from, Change change) {
-        boolean counted = begin();
+        boolean counted = beginChange();
         Offered.Same same = new Offered.Same(element, from);
         change.done = deque.removeFirstOccurrence(same);
         if (change.done) {
-            spliced(same.passed(), 1, 0);
+            reportSplice(same.skipped(), /* removed= */ 1, /* added= */ 0);
         }
-        end(counted);
+        endChange(counted);
         return change.done;
     }
 
     /** Makes a change at unknown indexes, and returns its result. */
     boolean change(Predicate<ConcurrentLinkedDeque<E>> change) {
-        boolean counted = begin();
+        boolean counted = beginChange();
         try {
             return change.test(deque);
         } finally {
-            changedAnywhere();
-            end(counted);
+            reportChangeAtUnknownIndex();
+            endChange(counted);
         }
     }
 
     @Override
     boolean isChanging() {
-        return changing.get() != 0;
+        return changesInProgress.get() != 0;
     }
 
-    private boolean begin() {
-        boolean counted = owner.reknit$mark() != 0;
+    private boolean beginChange() {
+        boolean counted = collection.reknit$mark() != 0; // The mark is 0 if no durable object ever had the queue.
         if (counted) {
-            changing.incrementAndGet();
+            changesInProgress.incrementAndGet();
         }
         return counted;
     }
 
-    private void end(boolean counted) {
+    private void endChange(boolean counted) {
         if (counted) {
-            changing.decrementAndGet();
+            changesInProgress.decrementAndGet();
         }
     }
 }

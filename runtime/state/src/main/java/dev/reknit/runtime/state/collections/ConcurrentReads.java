@@ -33,7 +33,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -58,19 +58,19 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
     @Override
     public final @Nullable V get(Object key) {
         V value = super.get(key);
-        return value == null ? null : entries.out(value);
+        return value == null ? null : entries.trackReturned(value);
     }
 
     @Override
     public final V getOrDefault(Object key, V otherwise) {
-        return entries.out(super.getOrDefault(key, otherwise));
+        return entries.trackReturned(super.getOrDefault(key, otherwise));
     }
 
     @Override
     public final void forEach(BiConsumer<? super K, ? super V> action) {
         Objects.requireNonNull(action);
-        entries.iterating();
-        super.forEach((key, value) -> action.accept(entries.out(key), entries.out(value)));
+        entries.reportIfOrderUnsteady();
+        super.forEach((key, value) -> action.accept(entries.trackReturned(key), entries.trackReturned(value)));
     }
 
     @Override
@@ -95,21 +95,21 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
 
     @Override
     public final void forEach(long threshold, BiConsumer<? super K, ? super V> action) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         super.forEach(threshold, action);
     }
 
     @Override
     public final <U extends @Nullable Object> void forEach(
             long threshold, BiFunction<? super K, ? super V, ? extends U> transformer, Consumer<? super U> action) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         super.forEach(threshold, transformer, action);
     }
 
     @Override
     public final <U extends @Nullable Object> @Nullable U search(
             long threshold, BiFunction<? super K, ? super V, ? extends U> searchFunction) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.search(threshold, searchFunction);
     }
 
@@ -118,7 +118,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
             long threshold,
             BiFunction<? super K, ? super V, ? extends U> transformer,
             BiFunction<? super U, ? super U, ? extends U> reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduce(threshold, transformer, reducer);
     }
 
@@ -128,7 +128,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
             ToDoubleBiFunction<? super K, ? super V> transformer,
             double basis,
             DoubleBinaryOperator reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduceToDouble(threshold, transformer, basis, reducer);
     }
 
@@ -138,40 +138,40 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
             ToLongBiFunction<? super K, ? super V> transformer,
             long basis,
             LongBinaryOperator reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduceToLong(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final int reduceToInt(
             long threshold, ToIntBiFunction<? super K, ? super V> transformer, int basis, IntBinaryOperator reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduceToInt(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final void forEachKey(long threshold, Consumer<? super K> action) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         super.forEachKey(threshold, action);
     }
 
     @Override
     public final <U extends @Nullable Object> void forEachKey(
             long threshold, Function<? super K, ? extends U> transformer, Consumer<? super U> action) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         super.forEachKey(threshold, transformer, action);
     }
 
     @Override
     public final <U extends @Nullable Object> @Nullable U searchKeys(
             long threshold, Function<? super K, ? extends U> searchFunction) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         return super.searchKeys(threshold, searchFunction);
     }
 
     @Override
     public final @Nullable K reduceKeys(long threshold, BiFunction<? super K, ? super K, ? extends K> reducer) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         return super.reduceKeys(threshold, reducer);
     }
 
@@ -180,54 +180,54 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
             long threshold,
             Function<? super K, ? extends U> transformer,
             BiFunction<? super U, ? super U, ? extends U> reducer) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         return super.reduceKeys(threshold, transformer, reducer);
     }
 
     @Override
     public final double reduceKeysToDouble(
             long threshold, ToDoubleFunction<? super K> transformer, double basis, DoubleBinaryOperator reducer) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         return super.reduceKeysToDouble(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final long reduceKeysToLong(
             long threshold, ToLongFunction<? super K> transformer, long basis, LongBinaryOperator reducer) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         return super.reduceKeysToLong(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final int reduceKeysToInt(
             long threshold, ToIntFunction<? super K> transformer, int basis, IntBinaryOperator reducer) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         return super.reduceKeysToInt(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final void forEachValue(long threshold, Consumer<? super V> action) {
-        entries.reachValues();
+        entries.trackReturnedValues();
         super.forEachValue(threshold, action);
     }
 
     @Override
     public final <U extends @Nullable Object> void forEachValue(
             long threshold, Function<? super V, ? extends U> transformer, Consumer<? super U> action) {
-        entries.reachValues();
+        entries.trackReturnedValues();
         super.forEachValue(threshold, transformer, action);
     }
 
     @Override
     public final <U extends @Nullable Object> @Nullable U searchValues(
             long threshold, Function<? super V, ? extends U> searchFunction) {
-        entries.reachValues();
+        entries.trackReturnedValues();
         return super.searchValues(threshold, searchFunction);
     }
 
     @Override
     public final @Nullable V reduceValues(long threshold, BiFunction<? super V, ? super V, ? extends V> reducer) {
-        entries.reachValues();
+        entries.trackReturnedValues();
         return super.reduceValues(threshold, reducer);
     }
 
@@ -236,55 +236,55 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
             long threshold,
             Function<? super V, ? extends U> transformer,
             BiFunction<? super U, ? super U, ? extends U> reducer) {
-        entries.reachValues();
+        entries.trackReturnedValues();
         return super.reduceValues(threshold, transformer, reducer);
     }
 
     @Override
     public final double reduceValuesToDouble(
             long threshold, ToDoubleFunction<? super V> transformer, double basis, DoubleBinaryOperator reducer) {
-        entries.reachValues();
+        entries.trackReturnedValues();
         return super.reduceValuesToDouble(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final long reduceValuesToLong(
             long threshold, ToLongFunction<? super V> transformer, long basis, LongBinaryOperator reducer) {
-        entries.reachValues();
+        entries.trackReturnedValues();
         return super.reduceValuesToLong(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final int reduceValuesToInt(
             long threshold, ToIntFunction<? super V> transformer, int basis, IntBinaryOperator reducer) {
-        entries.reachValues();
+        entries.trackReturnedValues();
         return super.reduceValuesToInt(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final void forEachEntry(long threshold, Consumer<? super Map.Entry<K, V>> action) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         super.forEachEntry(threshold, action);
     }
 
     @Override
     public final <U extends @Nullable Object> void forEachEntry(
             long threshold, Function<Map.Entry<K, V>, ? extends U> transformer, Consumer<? super U> action) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         super.forEachEntry(threshold, transformer, action);
     }
 
     @Override
     public final <U extends @Nullable Object> @Nullable U searchEntries(
             long threshold, Function<Map.Entry<K, V>, ? extends U> searchFunction) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.searchEntries(threshold, searchFunction);
     }
 
     @Override
     public final Map.@Nullable Entry<K, V> reduceEntries(
             long threshold, BiFunction<Map.Entry<K, V>, Map.Entry<K, V>, ? extends Map.Entry<K, V>> reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduceEntries(threshold, reducer);
     }
 
@@ -293,28 +293,28 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
             long threshold,
             Function<Map.Entry<K, V>, ? extends U> transformer,
             BiFunction<? super U, ? super U, ? extends U> reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduceEntries(threshold, transformer, reducer);
     }
 
     @Override
     public final double reduceEntriesToDouble(
             long threshold, ToDoubleFunction<Map.Entry<K, V>> transformer, double basis, DoubleBinaryOperator reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduceEntriesToDouble(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final long reduceEntriesToLong(
             long threshold, ToLongFunction<Map.Entry<K, V>> transformer, long basis, LongBinaryOperator reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduceEntriesToLong(threshold, transformer, basis, reducer);
     }
 
     @Override
     public final int reduceEntriesToInt(
             long threshold, ToIntFunction<Map.Entry<K, V>> transformer, int basis, IntBinaryOperator reducer) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         return super.reduceEntriesToInt(threshold, transformer, basis, reducer);
     }
 

@@ -21,7 +21,7 @@ final class ConcurrentUndo extends Undo {
      * @param before the old value; null if the key is absent
      * @param after the new value; null for a removal
      */
-    static void changing(
+    static void saveBeforeChange(
             TrackedConcurrentHashMap<?, ?> map,
             @Nullable Object key,
             @Nullable Object before,
@@ -35,6 +35,7 @@ final class ConcurrentUndo extends Undo {
         log.end(INSTANCE);
     }
 
+    /** Excludes the entry from the hashes by which a replayed call is compared with the original. */
     @Override
     protected boolean isIn(Digested which) {
         return false;
@@ -53,6 +54,7 @@ final class ConcurrentUndo extends Undo {
         map.compute(key, (same, now) -> now == after ? before : now);
     }
 
+    /** Returns the changed map, which is the last reference of the undo entry. */
     @Override
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         return last;
@@ -60,7 +62,7 @@ final class ConcurrentUndo extends Undo {
 
     @Override
     protected int keyAt() {
-        return -2;
+        return -2; // The key is the second to last reference of the undo entry.
     }
 
     @Override

@@ -6,7 +6,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The operations in which the views of a concurrent map differ from those of other maps. */
+/**
+ * The operations in which the views of a concurrent map differ from those of other maps. As in the JDK,
+ * {@code removeIf} keeps an entry whose value another thread has replaced since the test.
+ */
 final class ConcurrentViews {
     private ConcurrentViews() {}
 

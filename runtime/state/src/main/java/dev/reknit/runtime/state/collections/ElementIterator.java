@@ -18,7 +18,7 @@ record ElementIterator<E extends @Nullable Object>(ListIterator<E> under, Elemen
 
     @Override
     public E next() {
-        return elements.out(under.next());
+        return elements.trackReturned(under.next());
     }
 
     @Override
@@ -28,7 +28,7 @@ record ElementIterator<E extends @Nullable Object>(ListIterator<E> under, Elemen
 
     @Override
     public E previous() {
-        return elements.out(under.previous());
+        return elements.trackReturned(under.previous());
     }
 
     @Override
@@ -59,6 +59,6 @@ record ElementIterator<E extends @Nullable Object>(ListIterator<E> under, Elemen
     @Override
     public void forEachRemaining(Consumer<? super E> action) {
         Objects.requireNonNull(action);
-        under.forEachRemaining(element -> action.accept(elements.out(element)));
+        under.forEachRemaining(element -> action.accept(elements.trackReturned(element)));
     }
 }

@@ -17,19 +17,21 @@ record ElementSpliterator<E extends @Nullable Object>(Spliterator<E> under, Elem
     @Override
     public boolean tryAdvance(Consumer<? super E> action) {
         Objects.requireNonNull(action);
-        return under.tryAdvance(elements.anyCopied() ? element -> action.accept(elements.out(element)) : action);
+        return under.tryAdvance(
+                elements.mayHoldUntracked() ? element -> action.accept(elements.trackReturned(element)) : action);
     }
 
     @Override
     public void forEachRemaining(Consumer<? super E> action) {
         Objects.requireNonNull(action);
-        under.forEachRemaining(elements.anyCopied() ? element -> action.accept(elements.out(element)) : action);
+        under.forEachRemaining(
+                elements.mayHoldUntracked() ? element -> action.accept(elements.trackReturned(element)) : action);
     }
 
     @Override
     public @Nullable Spliterator<E> trySplit() {
-        if (elements.anyCopied()) {
-            elements.allOut(source.toArray());
+        if (elements.mayHoldUntracked()) {
+            elements.trackAllReturned(source.toArray());
         }
         Spliterator<E> split = under.trySplit();
         return split == null ? null : new ElementSpliterator<>(split, elements, source);

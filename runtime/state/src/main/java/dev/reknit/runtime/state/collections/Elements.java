@@ -7,73 +7,77 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Guards the elements that a collection returns, if they cannot log their own changes, as a date cannot. The caller may
+ * Tracks the elements that a collection returns, if they cannot log their own changes, as a date cannot. The caller may
  * change such an element. So within a checkpointed call it is copied for a rollback, and outside of calls the
  * {@linkplain Keeper change tracker} of the durable object is notified. A collection that has never held such an
  * element skips this work.
+ *
+ * <p>An array list or deque also reports the indexes of its changes through this object; see {@link SpliceSource}.
  */
 final class Elements extends SpliceSource {
     static final @Nullable Object[] NONE = {};
 
-    private final Marked owner;
-    private boolean copied;
+    private final Marked collection;
+    private boolean mayHoldUntracked;
 
-    Elements(Marked owner) {
-        this.owner = owner;
+    Elements(Marked collection) {
+        this.collection = collection;
     }
 
     /** Creates the instance for a copy of a collection. */
-    Elements(Marked owner, Elements from) {
-        this.owner = owner;
-        this.copied = from.copied;
+    Elements(Marked collection, Elements from) {
+        this.collection = collection;
+        this.mayHoldUntracked = from.mayHoldUntracked;
     }
 
     /** Notes an element that is about to be added. */
-    void given(@Nullable Object element) {
-        UndoLog.given(element);
-        if (!copied && CopyRules.isCopied(element)) {
-            copied = true;
+    void noteAdded(@Nullable Object element) {
+        UndoLog.given(element); // Recorded if recovery will replay the running call.
+        if (!mayHoldUntracked && CopyRules.isCopied(element)) {
+            mayHoldUntracked = true;
         }
     }
 
     /** Notes elements that are about to be added. */
-    void given(@Nullable Object[] all) {
+    void noteAdded(@Nullable Object[] all) {
         for (Object each : all) {
-            given(each);
+            noteAdded(each);
         }
     }
 
-    /** Returns whether the collection has ever held an untracked element. If not, {@link #out} does nothing. */
-    boolean anyCopied() {
-        return copied;
+    /**
+     * Returns whether the collection has ever held an untracked element. If not, {@link #trackReturned} does nothing.
+     */
+    boolean mayHoldUntracked() {
+        return mayHoldUntracked;
     }
 
     /** Copies or reports an element that the collection is about to return, and returns it. */
-    <T extends @Nullable Object> T out(T element) {
-        if (copied) {
+    <T extends @Nullable Object> T trackReturned(T element) {
+        if (mayHoldUntracked) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                UndoLog.reach(element, log);
-                Keeper.reading(owner, element);
+                UndoLog.reach(element, log); // Copies it for a rollback, if it is untracked.
+                Keeper.reading(collection, element); // Notifies the keeper if no open call is on its durable object.
             } else {
-                Keeper.handingOut(owner, element);
+                Keeper.handingOut(collection, element);
             }
         }
         return element;
     }
 
-    /** Like {@link #out}, for all elements of a new array. */
+    /** Like {@link #trackReturned}, for all elements of a new array. */
     @Nullable
-    Object[] allOut(@Nullable Object[] all) {
-        if (copied) {
+    Object[] trackAllReturned(@Nullable Object[] all) {
+        if (mayHoldUntracked) {
             UndoLog log = UndoLog.current();
             if (log != null) {
                 for (Object each : all) {
                     UndoLog.reach(each, log);
                 }
-                Keeper.reading(owner);
+                Keeper.reading(collection); // Notifies the keeper if no open call is on its durable object.
             } else {
-                Keeper.met(owner);
+                Keeper.met(collection); // Notifies the keeper that any untracked object in here may now be changed.
             }
         }
         return all;

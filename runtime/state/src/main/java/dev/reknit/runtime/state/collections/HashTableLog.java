@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Object> extends MapLog<K, V> {
     /** Whether the table has the default load factor, so that its growth can be predicted. */
-    private final boolean growsAsUsual;
+    private final boolean hasDefaultLoad;
 
-    /** The length of the table, in the encoding of {@link TableLength}. */
-    private int table;
+    /** The length of the table; 0 if there is none yet, and negated if it is requested but not yet allocated. */
+    private int length;
 
     /** Whether the table has grown since a rollback last reported it as oversized. */
     private boolean grown;
@@ -29,37 +29,38 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     private boolean steady;
 
     HashTableLog() {
-        growsAsUsual = true;
+        hasDefaultLoad = true;
     }
 
     /** Creates the log of a table with an initial capacity. */
     HashTableLog(int capacity, float load) {
-        growsAsUsual = load == TableLength.LOAD;
-        table = TableLength.asked(capacity);
+        hasDefaultLoad = load == TableLength.LOAD;
+        length = TableLength.requested(capacity);
     }
 
+    /** Creates the log of a clone, whose table the JDK sizes as for {@code putAll}. */
     HashTableLog(HashTableLog<K, V> from, int size) {
         super(from);
-        growsAsUsual = from.growsAsUsual;
-        table = TableLength.putAll(0, size);
+        hasDefaultLoad = from.hasDefaultLoad;
+        length = TableLength.afterPutAll(0, size);
         sizedByVersion = TableLength.dependsOnVersion(0, size);
     }
 
     /** Returns the length of the hash table, or {@link TableLength#UNKNOWN}. */
     final int tableLength() {
-        return growsAsUsual ? table : TableLength.UNKNOWN;
+        return hasDefaultLoad ? length : TableLength.UNKNOWN;
     }
 
     /** Notes that this many entries are about to be added at once. */
-    final void expect(int others) {
-        sizedByVersion |= TableLength.dependsOnVersion(table, others);
-        tableIs(TableLength.putAll(table, others));
+    final void notePutAll(int incoming) {
+        sizedByVersion |= TableLength.dependsOnVersion(length, incoming);
+        setLength(TableLength.afterPutAll(length, incoming));
     }
 
     /** Notes the size after an insertion. */
-    final void added(int now) {
+    final void noteInsertion(int newSize) {
         anyAdded = true;
-        tableIs(TableLength.put(table, now));
+        setLength(TableLength.afterPut(length, newSize));
     }
 
     /** Returns, and resets, whether a key was added. */
@@ -71,12 +72,13 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         return any;
     }
 
-    private void tableIs(int length) {
-        grown |= TableLength.differs(table, length);
-        table = length;
+    private void setLength(int newLength) {
+        grown |= TableLength.differs(length, newLength);
+        length = newLength;
         steady = false;
     }
 
+    /** Returns whether a process that loads the table from a store iterates in the same order. */
     @Override
     final boolean hasSteadyOrder() {
         if (!steady && count() > 1) {
@@ -90,23 +92,24 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
 
     /** Removes an entry in a rollback. The table does not shrink, so its order may differ from before the call. */
     @Override
-    final void takeOut(@Nullable Object key) {
+    final void undoInsertion(@Nullable Object key) {
         remove(key);
-        if (grown && count() <= BinOrder.MAX_ENTRIES && (count() == 0 || TableLength.hasRoom(table / 2, count()))) {
+        // Report a small table that is now longer than its entries need: a replay would not have grown it.
+        if (grown && count() <= BinOrder.MAX_ENTRIES && (count() == 0 || TableLength.hasRoom(length / 2, count()))) {
             grown = false;
-            Keeper.reordered(owner());
+            Keeper.reordered(collection());
         }
     }
 
     /** Restores an entry in a rollback. A removed entry returns at the end of its bin, which may change the order. */
     @Override
     final void restoreEntry(@Nullable K key, @Nullable V value) {
-        int before = count();
+        int oldSize = count();
         put(key, value);
         steady = false;
-        if (count() > before && before > 0 && before < BinOrder.MAX_ENTRIES) {
+        if (count() > oldSize && oldSize > 0 && oldSize < BinOrder.MAX_ENTRIES) {
             anyAdded = true;
-            Keeper.reordered(owner());
+            Keeper.reordered(collection());
         }
     }
 
@@ -114,30 +117,32 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
      * Returns whether the table has exceeded its threshold without growing: {@code computeIfAbsent} and similar methods
      * leave the resize to the next insertion.
      */
-    final boolean isToGrow(int before, int now) {
-        return now > before && !TableLength.hasRoom(table, now);
+    final boolean isResizePending(int oldSize, int newSize) {
+        return newSize > oldSize && !TableLength.hasRoom(length, newSize);
     }
 
     /**
      * Like {@link #reportWrite}, after an operation that may have added an entry. A resize moves all entries, and a
      * concurrent checkpoint may miss any of them, so the whole table is reported then.
      *
-     * @param before the size before the operation
+     * @param log null outside a scope
      */
-    final void reportAdded(@Nullable Object key, int before, int now, @Nullable UndoLog log) {
-        if (now > before) {
-            added(now);
+    final void reportAdded(@Nullable Object key, int oldSize, int newSize, @Nullable UndoLog log) {
+        if (newSize > oldSize) {
+            noteInsertion(newSize);
         }
-        if (mayHaveGrown(before, now)) {
-            reportAll(log);
+        if (mayHaveGrown(oldSize, newSize)) {
+            reportBulkWrite(log);
         } else {
             reportWrite(key, log);
         }
     }
 
     /** Returns whether the size has crossed the threshold of any power-of-two table length. */
-    final boolean mayHaveGrown(int before, int now) {
-        return now > before && (!growsAsUsual || before <= 1 || 3 * Integer.highestOneBit((now - 1) / 3) >= before);
+    final boolean mayHaveGrown(int oldSize, int newSize) {
+        // The thresholds are 1, and 3 times a power of two. Compare with the highest one below the new size.
+        return newSize > oldSize
+                && (!hasDefaultLoad || oldSize <= 1 || 3 * Integer.highestOneBit((newSize - 1) / 3) >= oldSize);
     }
 
     /** Returns the number of entries. */

@@ -14,23 +14,23 @@ final class HeapSpliterator<E> implements Spliterator<E> {
     /** The index after the last element; negative before the first use. */
     private int end;
 
-    private int expected;
+    private int expectedModCount;
 
     HeapSpliterator(LoggedHeap<E> heap) {
         this(heap, 0, -1, 0);
     }
 
-    private HeapSpliterator(LoggedHeap<E> heap, int next, int end, int expected) {
+    private HeapSpliterator(LoggedHeap<E> heap, int next, int end, int expectedModCount) {
         this.heap = heap;
         this.next = next;
         this.end = end;
-        this.expected = expected;
+        this.expectedModCount = expectedModCount;
     }
 
-    private int bind() {
+    private int bindOnFirstUse() {
         if (end < 0) {
             end = heap.size();
-            expected = heap.changes();
+            expectedModCount = heap.modCount();
         }
         return end;
     }
@@ -38,10 +38,10 @@ final class HeapSpliterator<E> implements Spliterator<E> {
     @Override
     public boolean tryAdvance(Consumer<? super E> action) {
         Objects.requireNonNull(action);
-        if (next >= bind()) {
+        if (next >= bindOnFirstUse()) {
             return false;
         }
-        check();
+        checkForComodification();
         action.accept(at(next++));
         return true;
     }
@@ -49,13 +49,13 @@ final class HeapSpliterator<E> implements Spliterator<E> {
     @Override
     public void forEachRemaining(Consumer<? super E> action) {
         Objects.requireNonNull(action);
-        int last = bind();
+        int last = bindOnFirstUse();
         int index = next;
         next = last;
         while (index < last) {
             action.accept(at(index++));
         }
-        check();
+        checkForComodification();
     }
 
     private E at(int index) {
@@ -65,8 +65,8 @@ final class HeapSpliterator<E> implements Spliterator<E> {
         return heap.get(index);
     }
 
-    private void check() {
-        if (expected != heap.changes()) {
+    private void checkForComodification() {
+        if (expectedModCount != heap.modCount()) {
             throw new ConcurrentModificationException();
         }
     }
@@ -74,17 +74,17 @@ final class HeapSpliterator<E> implements Spliterator<E> {
     @Override
     public @Nullable Spliterator<E> trySplit() {
         int from = next;
-        int middle = (from + bind()) >>> 1;
+        int middle = (from + bindOnFirstUse()) >>> 1;
         if (from >= middle) {
             return null;
         }
         next = middle;
-        return new HeapSpliterator<>(heap, from, middle, expected);
+        return new HeapSpliterator<>(heap, from, middle, expectedModCount);
     }
 
     @Override
     public long estimateSize() {
-        return bind() - next;
+        return bindOnFirstUse() - next;
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a hash table has a <i>steady</i> iteration order: one that is reproduced in another process that
  * loads the table from a store and makes the same changes. A call that iterates over any other table may behave
- * differently on replay, which is reported to its {@link WrittenValues}.
+ * differently on replay, so such an iteration is reported to the call's journal, through {@link WrittenValues}.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -59,9 +59,9 @@ public final class IterationOrder {
 
     private IterationOrder() {}
 
-    /** Called by woven code before it iterates over an object. Tracked collections report their order themselves. */
+    /** Reports an unsteady order before woven code iterates over an object. Tracked collections report their own. */
     public static void meet(@Nullable Object any) {
-        WrittenValues call = UndoLog.repeatable();
+        WrittenValues call = UndoLog.repeatable(); // Null unless recovery will replay the running call.
         if (call != null && any != null && isUnsteady(any)) {
             call.metUnsteadyOrder();
         }
@@ -108,7 +108,7 @@ public final class IterationOrder {
 
     private static boolean isUnsteadyTable(Set<?> keys) {
         try {
-            return keys.size() > 1 && !isSteady(keys, TableLength.put(0, keys.size()));
+            return keys.size() > 1 && !isSteady(keys, TableLength.afterPut(0, keys.size()));
         } catch (ConcurrentModificationException byAnotherThread) {
             return true;
         }
@@ -129,9 +129,9 @@ public final class IterationOrder {
                 return false;
             }
             int hash = key == null ? 0 : key.hashCode();
-            int bin = (hash ^ hash >>> Character.SIZE) & (length - 1);
+            int bin = (hash ^ hash >>> Character.SIZE) & (length - 1); // As HashMap chooses the bin.
             inBin = bin == lastBin ? inBin + 1 : 1;
-            if (bin < lastBin || inBin > MAX_BIN_SIZE) {
+            if (bin < lastBin || inBin > MAX_BIN_SIZE) { // Bins out of order disprove the assumed length.
                 return false;
             }
             lastBin = bin;

@@ -5,15 +5,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Detects keys that are added to or removed from a concurrent map through the JDK's key set, which bypasses the map's
- * methods. The map's size then differs from the size expected from all other changes. A concurrent or bulk change may
- * be reported, too. Thread-safe.
+ * methods. The map's size then differs from the size expected from all other changes. A concurrent or bulk change
+ * through the map itself may cause a false positive. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class KeyCount {
     private KeyCount() {}
 
-    /** Returns whether an object is a concurrent map whose key set was handed out outside of calls. */
+    /** Returns whether a count is kept: the object is a concurrent map whose key set was requested outside calls. */
     public static boolean isKept(Object object) {
         return object instanceof TrackedConcurrentHashMap<?, ?> map && map.expectedSize != null;
     }

@@ -14,23 +14,24 @@ import org.jspecify.annotations.Nullable;
  * that were requested outside a scope are not covered.
  */
 final class KeySetUndo extends CollectionUndo {
-    private static final KeySetUndo REMOVING = new KeySetUndo();
-    private static final KeySetUndo ADDING = new KeySetUndo();
+    private static final KeySetUndo REMOVE_ONLY_VIEW = new KeySetUndo();
+    private static final KeySetUndo ADDING_VIEW = new KeySetUndo();
 
     private KeySetUndo() {}
 
     /**
      * Logs that the key set was requested.
      *
-     * @param added the value with which the set adds keys; null if it cannot add any
+     * @param mappedValue the value with which the set adds keys; null if it cannot add any
      * @param entries all entries of the map
      */
-    static void asked(TrackedConcurrentHashMap<?, ?> map, @Nullable Object added, Object[] entries, UndoLog log) {
+    static void saveEntries(
+            TrackedConcurrentHashMap<?, ?> map, @Nullable Object mappedValue, Object[] entries, UndoLog log) {
         log.begin(3, 0);
         log.put(entries);
-        log.put(added);
+        log.put(mappedValue);
         log.put(map);
-        log.end(added == null ? REMOVING : ADDING);
+        log.end(mappedValue == null ? REMOVE_ONLY_VIEW : ADDING_VIEW);
     }
 
     @Override
@@ -40,7 +41,7 @@ final class KeySetUndo extends CollectionUndo {
 
     @SuppressWarnings("unchecked") // The entries came from this map.
     private static <K, V> void rollBack(TrackedConcurrentHashMap<K, V> map, UndoLog log) {
-        Object added = log.takeReference();
+        Object mappedValue = log.takeReference();
         Object[] entries = (Object[]) Objects.requireNonNull(log.takeReference());
         Set<Object> keys = new HashSet<>();
         for (Object each : entries) {
@@ -48,16 +49,19 @@ final class KeySetUndo extends CollectionUndo {
             map.putIfAbsent(entry.getKey(), entry.getValue());
             keys.add(entry.getKey());
         }
-        if (added != null) {
-            map.entrySet().removeIf(each -> each.getValue() == added && !keys.contains(each.getKey()));
+        if (mappedValue != null) {
+            map.entrySet().removeIf(each -> each.getValue() == mappedValue && !keys.contains(each.getKey()));
         }
     }
 
-    /** Reports no change if the key set was only read, so that the whole map need not be saved. */
+    /**
+     * Returns the map for a commit to save, or null if the key set was only read. The arguments are the first and last
+     * reference of the undo entry: the saved entries and the map.
+     */
     @Override
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         Map<?, ?> map = (Map<?, ?>) Objects.requireNonNull(last);
-        return this == REMOVING && hasAll(map, (Object[]) Objects.requireNonNull(first)) ? null : map;
+        return this == REMOVE_ONLY_VIEW && hasAll(map, (Object[]) Objects.requireNonNull(first)) ? null : map;
     }
 
     private static boolean hasAll(Map<?, ?> map, Object[] entries) {

@@ -9,9 +9,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Recognizes further keys whose hash code or order never changes, beyond those of {@link CopyRules#isStable}: records
- * of values, and objects that are hashed by identity. A map with such keys can log single changes instead of being
- * copied whole.
+ * Recognizes keys whose hash code or order never changes, but which {@link CopyRules#isStable} rejects: records of
+ * immutable values, and objects that are hashed by identity. A map with such keys can log single changes instead of
+ * being copied whole.
  *
  * <p>Calls that recovery replays (command logging) still copy such a map. A replay is checked against a stored hash of
  * the call's undo log, so the entries must be the same as in the release that stored the hash.
@@ -46,14 +46,14 @@ final class KeyTypes {
         return BY_IDENTITY.get(key.getClass());
     }
 
-    /** Returns whether a key is a record of values, which may be big numbers or other such records. */
+    /** Returns whether a key is a record of values, including BigDecimal, BigInteger and other such records. */
     static boolean isRecordOfValues(Object key) {
         return OF_VALUES.get(key.getClass());
     }
 
     private static boolean isRecordOfValues(Class<?> type, Set<Class<?>> seen) {
         return type.isRecord()
-                && (!seen.add(type)
+                && (!seen.add(type) // A type that recurs is decided by its first occurrence.
                         || Arrays.stream(type.getRecordComponents())
                                 .map(RecordComponent::getType)
                                 .allMatch(each -> each == BigDecimal.class

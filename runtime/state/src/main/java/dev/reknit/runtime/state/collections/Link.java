@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of a {@link LinkedHashTable}. Only the table changes it, except for {@link #setValue}. */
+/**
+ * An entry of a {@link LinkedHashTable}. Only the table changes it, except for {@link #setValue}. The table also copies
+ * a returned key or value for a rollback, if that object cannot log its own changes.
+ */
 final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
     final transient LinkedHashTable<K, V> chain;
     final transient K key;
@@ -25,12 +28,12 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
 
     @Override
     public K getKey() {
-        return chain.out(key);
+        return chain.trackReturned(key);
     }
 
     @Override
     public V getValue() {
-        return chain.out(value);
+        return chain.trackReturned(value);
     }
 
     @Override
@@ -38,13 +41,13 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
         V old = value;
         UndoLog log = UndoLog.current();
         if (log != null) {
-            chain.changing(this, log);
+            chain.saveBeforeChange(this, log);
         }
-        chain.value(key, newValue);
+        chain.noteValue(key, newValue);
         value = newValue;
-        chain.valueChanged(this);
+        chain.reportValueSplice(this);
         chain.reportWrite(key, log);
-        return chain.out(old);
+        return chain.trackReturned(old);
     }
 
     @Override

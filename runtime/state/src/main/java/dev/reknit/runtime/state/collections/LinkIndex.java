@@ -12,25 +12,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkIndex {
     /** One slot in this many is left free, for entries that a rollback restores. */
-    private static final int RUN = 8;
+    private static final int GAP_INTERVAL = 8;
 
     private static final int MAX_SHIFTED = 64;
 
     private final @Nullable Link<?, ?>[] slots;
-    private final int[] counts;
+    private final int[] fenwickTree;
 
     LinkIndex(@Nullable Link<?, ?> first, int size) {
-        slots = new Link<?, ?>[Math.multiplyExact(2, size + RUN)];
-        counts = new int[slots.length + 1];
-        int slot = size / RUN;
+        slots = new Link<?, ?>[Math.multiplyExact(2, size + GAP_INTERVAL)];
+        fenwickTree = new int[slots.length + 1];
+        int slot = size / GAP_INTERVAL; // Leaves room for insertions at the front.
         for (Link<?, ?> each = first; each != null; each = each.after) {
-            slot += slot % RUN == 0 ? 2 : 1;
+            slot += slot % GAP_INTERVAL == 0 ? 2 : 1;
             place(each, slot);
-            counts[slot + 1] = 1;
+            fenwickTree[slot + 1] = 1;
         }
-        for (int i = 1; i < counts.length; i++) {
-            if (Integer.lowestOneBit(i) < counts.length - i) {
-                counts[i + Integer.lowestOneBit(i)] += counts[i];
+        // Build the tree in linear time, by adding each node to its parent.
+        for (int i = 1; i < fenwickTree.length; i++) {
+            if (Integer.lowestOneBit(i) < fenwickTree.length - i) {
+                fenwickTree[i + Integer.lowestOneBit(i)] += fenwickTree[i];
             }
         }
     }
@@ -42,18 +43,18 @@ final class LinkIndex {
         }
         int before = 0;
         for (int i = link.slot; i > 0; i &= i - 1) {
-            before += counts[i];
+            before += fenwickTree[i];
         }
         return before;
     }
 
     Link<?, ?> get(int index) {
         int slot = 0;
-        int left = index;
+        int remaining = index;
         for (int step = Integer.highestOneBit(slots.length); step > 0; step >>= 1) {
-            if (step < counts.length - slot && counts[slot + step] <= left) {
+            if (step < fenwickTree.length - slot && fenwickTree[slot + step] <= remaining) {
                 slot += step;
-                left -= counts[slot];
+                remaining -= fenwickTree[slot];
             }
         }
         return Objects.requireNonNull(slots[slot]);
@@ -63,18 +64,20 @@ final class LinkIndex {
     boolean add(Link<?, ?> link) {
         int from = link.before == null ? 0 : link.before.slot + 1;
         int end = link.after == null ? slots.length : link.after.slot;
-        if (from == end) {
+        if (from == end) { // No slot is free between the neighbours.
             return shiftIn(link, from);
         }
         if (link.after == null) {
             place(link, from);
         } else {
+            // An entry in the middle returns to its former slot if that lies in the gap; others take the last one.
             place(link, link.slot >= from && link.slot < end && link.before != null ? link.slot : end - 1);
         }
-        count(link.slot, 1);
+        updateCount(link.slot, 1);
         return true;
     }
 
+    /** Frees a slot for an entry by shifting its successors; returns false if too many would have to move. */
     private boolean shiftIn(Link<?, ?> link, int slot) {
         for (int free = slot; free < slots.length && free - slot < MAX_SHIFTED; free++) {
             if (slots[free] == null) {
@@ -82,7 +85,7 @@ final class LinkIndex {
                     place(Objects.requireNonNull(slots[i - 1]), i);
                 }
                 place(link, slot);
-                count(free, 1);
+                updateCount(free, 1);
                 return true;
             }
         }
@@ -95,7 +98,7 @@ final class LinkIndex {
             return false;
         }
         slots[link.slot] = null;
-        count(link.slot, -1);
+        updateCount(link.slot, -1);
         return true;
     }
 
@@ -104,9 +107,9 @@ final class LinkIndex {
         link.slot = slot;
     }
 
-    private void count(int slot, int change) {
-        for (int i = slot + 1; i > 0 && i < counts.length; i += Integer.lowestOneBit(i)) {
-            counts[i] += change;
+    private void updateCount(int slot, int change) {
+        for (int i = slot + 1; i > 0 && i < fenwickTree.length; i += Integer.lowestOneBit(i)) {
+            fenwickTree[i] += change;
         }
     }
 }

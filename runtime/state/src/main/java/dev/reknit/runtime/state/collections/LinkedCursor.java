@@ -12,16 +12,16 @@ final class LinkedCursor<E extends @Nullable Object> implements ListIterator<E> 
     private final TrackedLinkedList<E> list;
     private final LinkedNodes<E> nodes;
     private LinkedNodes.Node<E> next;
-    private LinkedNodes.@Nullable Node<E> last;
+    private LinkedNodes.@Nullable Node<E> lastReturned;
     private int index;
-    private int expected;
+    private int expectedModCount;
 
     LinkedCursor(TrackedLinkedList<E> list, LinkedNodes<E> nodes, int index) {
         this.list = list;
         this.nodes = nodes;
         this.index = index;
         next = nodes.at(index);
-        expected = list.changes();
+        expectedModCount = list.changes();
     }
 
     @Override
@@ -46,12 +46,12 @@ final class LinkedCursor<E extends @Nullable Object> implements ListIterator<E> 
 
     @Override
     public E next() {
-        check();
+        checkForComodification();
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
         LinkedNodes.Node<E> node = next;
-        last = node;
+        lastReturned = node;
         next = node.next();
         index++;
         return node.item;
@@ -59,12 +59,12 @@ final class LinkedCursor<E extends @Nullable Object> implements ListIterator<E> 
 
     @Override
     public E previous() {
-        check();
+        checkForComodification();
         if (!hasPrevious()) {
             throw new NoSuchElementException();
         }
         LinkedNodes.Node<E> node = next.previous();
-        last = node;
+        lastReturned = node;
         next = node;
         index--;
         return node.item;
@@ -73,58 +73,58 @@ final class LinkedCursor<E extends @Nullable Object> implements ListIterator<E> 
     @Override
     public void forEachRemaining(Consumer<? super E> action) {
         Objects.requireNonNull(action);
-        while (expected == list.changes() && hasNext()) {
+        while (expectedModCount == list.changes() && hasNext()) {
             LinkedNodes.Node<E> node = next;
             action.accept(node.item);
-            if (expected == list.changes()) {
-                last = node;
+            if (expectedModCount == list.changes()) {
+                lastReturned = node;
                 next = node.next();
                 index++;
             }
         }
-        check();
+        checkForComodification();
     }
 
     @Override
     public void remove() {
-        check();
-        LinkedNodes.Node<E> node = returned();
-        if (next == node) {
+        checkForComodification();
+        LinkedNodes.Node<E> node = requireLastReturned();
+        if (next == node) { // The node was returned by previous().
             next = node.next();
         } else {
             index--;
         }
         nodes.remove(node);
-        last = null;
-        expected = list.changes();
+        lastReturned = null;
+        expectedModCount = list.changes();
     }
 
     @Override
     public void set(E element) {
-        LinkedNodes.Node<E> node = returned();
-        check();
+        LinkedNodes.Node<E> node = requireLastReturned();
+        checkForComodification();
         list.replace(node, element);
     }
 
     @Override
     public void add(E element) {
-        check();
-        last = null;
+        checkForComodification();
+        lastReturned = null;
         list.insert(next, element);
         index++;
-        expected = list.changes();
+        expectedModCount = list.changes();
     }
 
-    private LinkedNodes.Node<E> returned() {
-        LinkedNodes.Node<E> node = last;
+    private LinkedNodes.Node<E> requireLastReturned() {
+        LinkedNodes.Node<E> node = lastReturned;
         if (node == null) {
             throw new IllegalStateException();
         }
         return node;
     }
 
-    private void check() {
-        if (expected != list.changes()) {
+    private void checkForComodification() {
+        if (expectedModCount != list.changes()) {
             throw new ConcurrentModificationException();
         }
     }

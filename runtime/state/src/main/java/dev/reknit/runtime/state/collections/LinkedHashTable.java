@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * up by key, since a table that was {@linkplain UndoLog#copy copied} is refilled with new entry objects.
  *
  * <p>Links are updated as in the JDK, so that {@code forEach} behaves the same if its action changes the map.
+ *
+ * <p>The index of each change is reported to the <i>recorder</i> ({@link SpliceRecorder}), so that a store can save
+ * only the changed ranges.
  */
 final class LinkedHashTable<K, V> extends OrderedContents<K> {
     private HashMap<K, Link<K, V>> table;
@@ -27,7 +30,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     private @Nullable Link<K, V> tail;
 
     /** The number of structural modifications. */
-    private int changes;
+    private int modCount;
 
     /** The index of the entries; null until the recorder first needs the position of an entry in the middle. */
     private @Nullable LinkIndex index;
@@ -35,11 +38,11 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /**
      * Creates an empty table.
      *
-     * @param owner the collection whose contents it holds
+     * @param collection the collection whose contents it holds
      * @param table an empty map
      */
-    LinkedHashTable(Marked owner, HashMap<K, Link<K, V>> table) {
-        super(owner);
+    LinkedHashTable(Marked collection, HashMap<K, Link<K, V>> table) {
+        super(collection);
         this.table = table;
     }
 
@@ -55,13 +58,13 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         return table.size();
     }
 
-    int changes() {
-        return changes;
+    int modCount() {
+        return modCount;
     }
 
     /** Throws {@link ConcurrentModificationException} if the table was structurally modified since the given count. */
-    void unchangedSince(int before) {
-        if (changes != before) {
+    void checkUnchangedSince(int before) {
+        if (modCount != before) {
             throw new ConcurrentModificationException();
         }
     }
@@ -82,15 +85,15 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void forEach(Consumer<? super Link<K, V>> action) {
-        forEach(action, false);
+        forEach(action, /* backwards= */ false);
     }
 
     void forEach(Consumer<? super Link<K, V>> action, boolean backwards) {
-        int before = changes;
+        int before = modCount;
         for (Link<K, V> each = backwards ? tail : head; each != null; each = backwards ? each.before : each.after) {
             action.accept(each);
         }
-        unchangedSince(before);
+        checkUnchangedSince(before);
     }
 
     <T extends @Nullable Object> Iterator<T> iterator(Function<Link<K, V>, T> of, boolean backwards) {
@@ -102,50 +105,50 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /** Adds an absent key before the given entry, or at the end if that is null. */
     void insert(K key, V value, @Nullable Link<K, V> successor) {
         UndoLog log = UndoLog.current();
-        admit(key, log);
-        value(key, value);
+        noteKey(key, log);
+        noteValue(key, value);
         Link<K, V> link = new Link<>(this, key, value);
-        if (log != null && logs(log)) {
-            ChainUndo.absent(this, key, log);
+        if (log != null && logsByKeyElseCopy(log)) {
+            ChainUndo.logAbsent(this, key, log);
         }
         try {
             table.put(key, link);
-        } catch (Throwable noRoom) {
-            table.remove(key);
-            throw noRoom;
+        } catch (Throwable failure) {
+            table.remove(key); // A failed resize leaves the key in the table.
+            throw failure;
         }
         link(link, successor);
-        changes++;
+        modCount++;
         reportWrite(key, log);
     }
 
     /** Sets the value of an entry. */
     void set(Link<K, V> link, V value) {
-        value(link.key, value);
-        UndoLog log = log(link);
+        noteValue(link.key, value);
+        UndoLog log = saveIfInScope(link);
         link.value = value;
-        valueChanged(link);
+        reportValueSplice(link);
         reportWrite(link.key, log);
     }
 
     /** Reports the new value of an entry, which may have been removed. */
-    void valueChanged(Link<K, V> link) {
-        report(link, link, 1, 1);
+    void reportValueSplice(Link<K, V> link) {
+        recordSplice(link, link, /* removed= */ 1, /* added= */ 1);
     }
 
     /** Moves an entry before another one, or to the end if that is null. */
     void move(Link<K, V> link, @Nullable Link<K, V> successor) {
         if (link != successor && link.after != successor) {
-            UndoLog log = log(link);
+            UndoLog log = saveIfInScope(link);
             unlink(link);
             link(link, successor);
-            changes++;
+            modCount++;
             reportWrite(link.key, log);
         }
     }
 
     void remove(Link<K, V> link) {
-        UndoLog log = log(link);
+        UndoLog log = saveIfInScope(link);
         drop(link);
         reportWrite(link.key, log);
     }
@@ -161,36 +164,36 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     void clear() {
         UndoLog log = UndoLog.current();
-        changes++;
-        if (log != null && !table.isEmpty() && logs(log)) {
+        modCount++;
+        if (log != null && !table.isEmpty() && logsByKeyElseCopy(log)) {
             HashMap<K, Link<K, V>> empty = new HashMap<>();
-            ChainUndo.cleared(this, table, head, tail, log);
+            ChainUndo.logAll(this, table, head, tail, log);
             table = empty;
         } else {
             table.clear();
         }
         head = null;
         tail = null;
-        changedAnywhere();
-        reportAll(log);
+        reportChangeAtUnknownIndex();
+        reportBulkWrite(log);
     }
 
     /** Logs an entry before it is changed. Returns the log, or null outside a scope. */
-    private @Nullable UndoLog log(Link<K, V> link) {
+    private @Nullable UndoLog saveIfInScope(Link<K, V> link) {
         UndoLog log = UndoLog.current();
-        if (log != null && logs(log)) {
-            ChainUndo.present(this, link, log);
+        if (log != null && logsByKeyElseCopy(log)) {
+            ChainUndo.logPresent(this, link, log);
         }
         return log;
     }
 
     /** Logs an entry before its value is set. The entry may have been removed from the table. */
-    void changing(Link<K, V> link, UndoLog log) {
-        if (logs(log)) {
+    void saveBeforeChange(Link<K, V> link, UndoLog log) {
+        if (logsByKeyElseCopy(log)) {
             if (find(link.key) == link) {
-                ChainUndo.present(this, link, log);
+                ChainUndo.logPresent(this, link, log);
             } else {
-                ChainUndo.orphan(link, log);
+                ChainUndo.logDetached(link, log);
             }
         }
     }
@@ -201,13 +204,13 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         if (link == null) {
             saveAbsent(key, log);
         } else {
-            ChainUndo.present(this, link, log);
+            ChainUndo.logPresent(this, link, log);
         }
     }
 
     @Override
     protected void saveAbsent(K key, UndoLog log) {
-        ChainUndo.absent(this, key, log);
+        ChainUndo.logAbsent(this, key, log);
     }
 
     // ---- rollback
@@ -225,9 +228,9 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         if (present.after != next || (next == null && tail != present)) {
             unlink(present);
             link(present, next);
-            changes++;
+            modCount++;
         }
-        valueChanged(present);
+        reportValueSplice(present);
     }
 
     /** Removes a key if it is present. */
@@ -243,8 +246,8 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         this.table = table;
         this.head = head;
         this.tail = tail;
-        changedAnywhere();
-        changes++;
+        reportChangeAtUnknownIndex();
+        modCount++;
     }
 
     // ---- the list
@@ -252,7 +255,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     private void drop(Link<K, V> link) {
         table.remove(link.key);
         unlink(link);
-        changes++;
+        modCount++;
     }
 
     private void link(Link<K, V> link, @Nullable Link<K, V> successor) {
@@ -269,7 +272,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         } else {
             successor.before = link;
         }
-        report(link, link, 0, 1);
+        recordSplice(link, link, /* removed= */ 0, /* added= */ 1);
     }
 
     private void unlink(Link<K, V> link) {
@@ -291,35 +294,36 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         link.before = null;
         link.after = null;
-        report(link, after, 1, 0);
+        recordSplice(link, after, /* removed= */ 1, /* added= */ 0);
     }
 
     // ---- the recorder
 
     /**
-     * Reports a change of an entry to the recorder. {@code there} is the entry that is now at the index of the change,
-     * or null if that index is the end.
+     * Reports a change of an entry to the recorder. {@code nowAtIndex} is the entry that is now at the index of the
+     * change, or null if that index is the end.
      */
-    private void report(Link<K, V> link, @Nullable Link<K, V> there, int removed, int added) {
+    private void recordSplice(Link<K, V> link, @Nullable Link<K, V> nowAtIndex, int removed, int added) {
         SpliceRecorder to = recorder;
         if (to == null) {
             return;
         }
         int at = -1;
         try {
-            if (to.accepts() && updateIndex(link, added - removed)) {
-                at = indexOf(there, to.size() + added - removed);
+            if (to.canRecord() && updateIndex(link, added - removed)) {
+                at = indexOf(nowAtIndex, to.size() + added - removed);
             }
         } catch (RuntimeException | VirtualMachineError unindexed) {
             // Out of memory for the index, or another thread interfered. The store then compares the entries instead.
         }
         if (at < 0) {
-            changedAnywhere();
+            reportChangeAtUnknownIndex();
         } else {
             to.record(at, removed, added);
         }
     }
 
+    /** Updates the index, or discards it if that fails. Returns false if locating the change would need a rebuild. */
     private boolean updateIndex(Link<K, V> link, int growth) {
         LinkIndex known = index;
         if (known == null || growth == 0 || (growth > 0 ? known.add(link) : known.remove(link))) {
@@ -346,7 +350,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     @Override
-    void recorderEnded() {
+    void releaseRecorderData() {
         index = null;
     }
 
@@ -376,7 +380,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         private final boolean backwards;
         private @Nullable Link<K, V> next;
         private @Nullable Link<K, V> current;
-        private int expected = changes;
+        private int expectedModCount = modCount;
 
         Links(Function<Link<K, V>, T> of, boolean backwards) {
             this.of = of;
@@ -392,7 +396,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         @Override
         public T next() {
             Link<K, V> link = next;
-            unchangedSince(expected);
+            checkUnchangedSince(expectedModCount);
             if (link == null) {
                 throw new NoSuchElementException();
             }
@@ -407,10 +411,10 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
             if (link == null) {
                 throw new IllegalStateException();
             }
-            unchangedSince(expected);
+            checkUnchangedSince(expectedModCount);
             current = null;
             LinkedHashTable.this.remove(link);
-            expected = changes;
+            expectedModCount = modCount;
         }
     }
 }

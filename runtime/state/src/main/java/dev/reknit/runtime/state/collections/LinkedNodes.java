@@ -8,18 +8,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes of a linked list, in a ring with one sentinel. Every structural change replaces the run of nodes between
  * two neighbours. So the old run is logged, and undoing the change sets four references.
+ *
+ * <p>Each change is also reported as a <i>splice</i> (elements removed and added at an index), so that a store can save
+ * only the changed range. A node does not know its index, so this works only at the head and the tail. After any other
+ * change, the store compares the whole list.
  */
 final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     private static final Undo LINKS = new LinksUndo();
     private static final Undo ITEM = new ItemUndo();
 
     private final TrackedLinkedList<E> list;
-    private final Node<E> end = new Node<>(null);
+    private final Node<E> sentinel = new Node<>(null);
     private int size;
 
     LinkedNodes(TrackedLinkedList<E> list) {
         this.list = list;
-        join(end, end);
+        join(sentinel, sentinel);
     }
 
     /** A node of the list. A node that is not in a list has no neighbours. */
@@ -47,21 +51,21 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     }
 
     Node<E> first() {
-        return end.next();
+        return sentinel.next();
     }
 
     Node<E> last() {
-        return end.previous();
+        return sentinel.previous();
     }
 
     /** Returns the sentinel, which precedes the first node and follows the last. */
     Node<E> end() {
-        return end;
+        return sentinel;
     }
 
     /** Returns the node at an index, or the sentinel at the size. Starts from the nearer end. */
     Node<E> at(int index) {
-        Node<E> node = end;
+        Node<E> node = sentinel;
         if (index < size >> 1) {
             for (int i = 0; i <= index; i++) {
                 node = node.next();
@@ -76,9 +80,9 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
 
     /** Copies the elements to an array that is long enough. */
     @Nullable
-    Object[] into(@Nullable Object[] to) {
+    Object[] copyInto(@Nullable Object[] to) {
         int i = 0;
-        for (Node<E> each = first(); each != end; each = each.next()) {
+        for (Node<E> each = first(); each != sentinel; each = each.next()) {
             to[i++] = each.item;
         }
         return to;
@@ -96,12 +100,12 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             log.end(ITEM);
         }
         node.item = item;
-        splicedAtEnd(node.previous == end, node.next == end, 1, 1);
-        list.reportWrite(log);
+        reportLinkedSplice(node.previous == sentinel, node.next == sentinel, /* removed= */ 1, /* added= */ 1);
+        list.reportWrite(log); // Notifies the keeper if no scope is open.
     }
 
     /** Inserts elements before a node, and returns whether there were any. */
-    boolean insert(Node<E> before, @Nullable Object[] items) {
+    boolean insert(Node<E> successor, @Nullable Object[] items) {
         if (items.length == 0) {
             return false;
         }
@@ -112,10 +116,10 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             join(last, next);
             last = next;
         }
-        Node<E> left = before.previous();
-        UndoLog log = save(left, null, null, before);
-        put(left, first, last, before, size + items.length);
-        splicedAtEnd(left == end, before == end, 0, items.length);
+        Node<E> left = successor.previous();
+        UndoLog log = saveRun(left, null, null, successor);
+        replaceRun(left, first, last, successor, size + items.length);
+        reportLinkedSplice(left == sentinel, successor == sentinel, /* removed= */ 0, /* added= */ items.length);
         list.reportWrite(log);
         return true;
     }
@@ -123,22 +127,23 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     void remove(Node<E> node) {
         Node<E> left = node.previous();
         Node<E> right = node.next();
-        UndoLog log = save(left, node, node, right);
-        put(left, null, null, right, size - 1);
+        UndoLog log = saveRun(left, node, node, right);
+        replaceRun(left, null, null, right, size - 1);
         node.previous = null;
         node.next = null;
-        splicedAtEnd(left == end, right == end, 1, 0);
+        reportLinkedSplice(left == sentinel, right == sentinel, /* removed= */ 1, /* added= */ 0);
         list.reportWrite(log);
     }
 
     void clear() {
-        UndoLog log = size > 0 ? save(end, first(), last(), end) : UndoLog.current();
-        put(end, null, null, end, 0);
-        changedAnywhere();
+        UndoLog log = size > 0 ? saveRun(sentinel, first(), last(), sentinel) : UndoLog.current();
+        replaceRun(sentinel, null, null, sentinel, 0);
+        reportChangeAtUnknownIndex();
         list.reportWrite(log);
     }
 
-    private @Nullable UndoLog save(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
+    /** Logs the run from first to last, which are null if it is empty. Returns the log, or null outside a scope. */
+    private @Nullable UndoLog saveRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
         UndoLog log = UndoLog.current();
         if (log != null) {
             log.begin(5, 1);
@@ -153,7 +158,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         return log;
     }
 
-    private void put(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right, int newSize) {
+    private void replaceRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right, int newSize) {
         if (first == null || last == null) {
             join(left, right);
         } else {
@@ -161,7 +166,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             join(last, right);
         }
         size = newSize;
-        list.changed();
+        list.changed(); // Increments modCount.
     }
 
     private static <E extends @Nullable Object> void join(Node<E> one, Node<E> next) {
@@ -177,9 +182,11 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             Node<@Nullable Object> node = (Node<@Nullable Object>) Objects.requireNonNull(log.takeReference());
             node.item = item;
             LinkedNodes<?> nodes = (LinkedNodes<?>) Objects.requireNonNull(log.takeReference());
-            nodes.splicedAtEnd(node.previous == nodes.end, node.next == nodes.end, 1, 1);
+            nodes.reportLinkedSplice(
+                    node.previous == nodes.sentinel, node.next == nodes.sentinel, /* removed= */ 1, /* added= */ 1);
         }
 
+        /** Returns the changed collection, given the undo entry's first and last reference; this if unknown. */
         @Override
         protected Object changed(@Nullable Object first, @Nullable Object last) {
             return first instanceof LinkedNodes<?> nodes ? nodes.list : this;
@@ -201,17 +208,19 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             Node<Object> first = (Node<Object>) log.takeReference();
             Node<Object> left = (Node<Object>) Objects.requireNonNull(log.takeReference());
             LinkedNodes<Object> nodes = (LinkedNodes<Object>) Objects.requireNonNull(log.takeReference());
-            int grown = size - nodes.size;
-            nodes.put(left, first, last, right, size);
-            if (first == last) {
-                nodes.splicedAtEnd(left == nodes.end, right == nodes.end, Math.max(0, -grown), Math.max(0, grown));
+            int growth = size - nodes.size;
+            nodes.replaceRun(left, first, last, right, size);
+            if (first == last) { // The old run had no node or one, as before an insertion or a single removal.
+                nodes.reportLinkedSplice(
+                        left == nodes.sentinel, right == nodes.sentinel, Math.max(0, -growth), Math.max(0, growth));
             } else {
-                // Invalidate the recorder. The store then compares the list with its saved contents, and so does not
-                // write the restored elements again.
-                nodes.changedAnywhere();
+                // This undoes clear(). Without an index, the store compares the list with its saved contents, and so
+                // does not write the restored elements again.
+                nodes.reportChangeAtUnknownIndex();
             }
         }
 
+        /** Returns the changed collection, given the undo entry's first and last reference; this if unknown. */
         @Override
         protected Object changed(@Nullable Object first, @Nullable Object last) {
             return first instanceof LinkedNodes<?> nodes ? nodes.list : this;

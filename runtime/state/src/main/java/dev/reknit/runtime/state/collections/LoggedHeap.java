@@ -15,25 +15,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * A binary heap in an array: element {@code i} is not greater than elements {@code 2i + 1} and {@code 2i + 2}. The
  * steps match those of {@code java.util.PriorityQueue}, so that the same calls produce the same array, even if a
- * comparison throws. Before a slot is written, its old element and the size are logged.
+ * comparison throws. Before a slot is written, its old element and the size are logged. Each change is also reported as
+ * a {@linkplain SpliceSource splice}, so that a store can save only the changed slots.
  */
 final class LoggedHeap<E> extends SpliceSource {
     private static final Undo PLACE = new PlaceUndo();
     private static final Undo ALL = new AllUndo();
 
-    private final Marked owner;
+    private final Marked collection;
     private final @Nullable Comparator<? super E> comparator;
     private @Nullable Object[] array;
     private int size;
-    private int changes;
+    private int modCount;
 
     /**
      * Wraps an array that is already in heap order.
      *
-     * @param owner the queue whose contents it holds
+     * @param collection the queue whose contents it holds
      */
-    LoggedHeap(Marked owner, @Nullable Comparator<? super E> comparator, @Nullable Object[] array, int size) {
-        this.owner = owner;
+    LoggedHeap(Marked collection, @Nullable Comparator<? super E> comparator, @Nullable Object[] array, int size) {
+        this.collection = collection;
         this.comparator = comparator;
         this.array = array;
         this.size = size;
@@ -48,8 +49,8 @@ final class LoggedHeap<E> extends SpliceSource {
         return size;
     }
 
-    int changes() {
-        return changes;
+    int modCount() {
+        return modCount;
     }
 
     @SuppressWarnings("unchecked")
@@ -74,30 +75,30 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- changes
 
     void offer(E element) {
-        changes++;
+        modCount++;
         int index = size;
         if (index == array.length) {
             array = Arrays.copyOf(array, index + (index < 64 ? index + 2 : index >> 1));
         }
         try {
-            up(index, element);
+            siftUp(index, element);
             size = index + 1;
-            spliced(index, 0, 1);
+            reportSplice(index, /* removed= */ 0, /* added= */ 1);
         } finally {
             reportWrite(); // A comparison may have thrown half-way.
         }
     }
 
     void poll() {
-        changes++;
+        modCount++;
         int last = size - 1;
         E moved = get(last);
-        put(last, null);
+        setSlot(last, null);
         size = last;
-        spliced(last, 1, 0);
+        reportSplice(last, /* removed= */ 1, /* added= */ 0);
         try {
             if (last > 0) {
-                down(0, moved);
+                siftDown(0, moved);
             }
         } finally {
             reportWrite();
@@ -108,30 +109,30 @@ final class LoggedHeap<E> extends SpliceSource {
     @Nullable
     E removeAt(int index) {
         try {
-            return removed(index);
+            return removeAndSift(index);
         } finally {
             reportWrite();
         }
     }
 
-    private @Nullable E removed(int index) {
-        changes++;
+    private @Nullable E removeAndSift(int index) {
+        modCount++;
         int last = size - 1;
         E moved = get(last);
-        put(last, null);
+        setSlot(last, null);
         size = last;
-        spliced(last, 1, 0);
+        reportSplice(last, /* removed= */ 1, /* added= */ 0);
         if (last != index) {
-            down(index, moved);
+            siftDown(index, moved);
             if (array[index] == moved) {
-                up(index, moved);
+                siftUp(index, moved);
                 return array[index] == moved ? null : moved;
             }
         }
         return null;
     }
 
-    void removeSame(E element) {
+    void removeIdentical(E element) {
         for (int i = 0; i < size; i++) {
             if (array[i] == element) {
                 removeAt(i);
@@ -141,16 +142,16 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void clear() {
-        changes++;
+        modCount++;
         saveAll();
         Arrays.fill(array, 0, size, null);
         size = 0;
-        changedAnywhere();
+        reportChangeAtUnknownIndex();
         reportWrite();
     }
 
     boolean removeIf(Predicate<? super E> filter) {
-        int expected = ++changes;
+        int expected = ++modCount;
         BitSet removed = new BitSet();
         int end = size;
         for (int i = 0; i < end; i++) {
@@ -158,7 +159,7 @@ final class LoggedHeap<E> extends SpliceSource {
                 removed.set(i);
             }
         }
-        if (expected != changes) {
+        if (expected != modCount) {
             throw new ConcurrentModificationException();
         }
         if (removed.isEmpty()) {
@@ -173,10 +174,10 @@ final class LoggedHeap<E> extends SpliceSource {
         }
         Arrays.fill(array, to, end, null);
         size = to;
-        changedAnywhere();
+        reportChangeAtUnknownIndex();
         try {
             for (int i = (to >> 1) - 1; i >= 0; i--) {
-                down(i, get(i));
+                siftDown(i, get(i));
             }
         } finally {
             reportWrite();
@@ -184,7 +185,7 @@ final class LoggedHeap<E> extends SpliceSource {
         return true;
     }
 
-    private void up(int from, E element) {
+    private void siftUp(int from, E element) {
         if (comparator == null && !(element instanceof Comparable)) {
             // Reject a non-comparable element even if it is the first one, which is not compared with anything.
             throw new ClassCastException(element.getClass().getName() + " is not Comparable");
@@ -195,13 +196,13 @@ final class LoggedHeap<E> extends SpliceSource {
             if (compare(element, get(parent)) >= 0) {
                 break;
             }
-            put(index, array[parent]);
+            setSlot(index, array[parent]);
             index = parent;
         }
-        put(index, element);
+        setSlot(index, element);
     }
 
-    private void down(int from, E element) {
+    private void siftDown(int from, E element) {
         int index = from;
         while (index < size >>> 1) {
             int child = 2 * index + 1;
@@ -212,10 +213,10 @@ final class LoggedHeap<E> extends SpliceSource {
             if (compare(element, get(child)) <= 0) {
                 break;
             }
-            put(index, array[child]);
+            setSlot(index, array[child]);
             index = child;
         }
-        put(index, element);
+        setSlot(index, element);
     }
 
     @SuppressWarnings("unchecked")
@@ -223,7 +224,7 @@ final class LoggedHeap<E> extends SpliceSource {
         return comparator != null ? comparator.compare(one, other) : ((Comparable<? super E>) one).compareTo(other);
     }
 
-    private void put(int index, @Nullable Object element) {
+    private void setSlot(int index, @Nullable Object element) {
         UndoLog log = UndoLog.current();
         if (log != null) {
             log.begin(2, 2);
@@ -234,8 +235,8 @@ final class LoggedHeap<E> extends SpliceSource {
             log.end(PLACE);
         }
         array[index] = element;
-        if (index < size) {
-            spliced(index, 1, 1);
+        if (index < size) { // An appended slot is reported by offer.
+            reportSplice(index, /* removed= */ 1, /* added= */ 1);
         }
     }
 
@@ -251,28 +252,28 @@ final class LoggedHeap<E> extends SpliceSource {
 
     /** Notifies the keeper of a completed change outside a scope. */
     private void reportWrite() {
-        if (owner.reknit$mark() < 0 && UndoLog.current() == null) {
-            Keeper.written(owner);
+        if (collection.reknit$mark() < 0 && UndoLog.current() == null) { // A negative mark means watched.
+            Keeper.written(collection);
         }
     }
 
-    private void undoPlace(int index, @Nullable Object element, int oldSize) {
-        changes++;
+    private void undoSlot(int index, @Nullable Object element, int oldSize) {
+        modCount++;
         array[index] = element;
         int kept = Math.min(size, oldSize);
         int removed = size - kept;
         size = oldSize;
-        spliced(kept, removed, oldSize - kept);
+        reportSplice(kept, removed, oldSize - kept);
         if (index < kept) {
-            spliced(index, 1, 1);
+            reportSplice(index, /* removed= */ 1, /* added= */ 1);
         }
     }
 
     private void undoAll(@Nullable Object[] all) {
-        changes++;
+        modCount++;
         System.arraycopy(all, 0, array, 0, all.length);
         size = all.length;
-        changedAnywhere();
+        reportChangeAtUnknownIndex();
     }
 
     private static final class PlaceUndo extends CollectionUndo {
@@ -281,12 +282,13 @@ final class LoggedHeap<E> extends SpliceSource {
             int size = (int) log.takeNumber();
             int index = (int) log.takeNumber();
             Object element = log.takeReference();
-            ((LoggedHeap<?>) Objects.requireNonNull(log.takeReference())).undoPlace(index, element, size);
+            ((LoggedHeap<?>) Objects.requireNonNull(log.takeReference())).undoSlot(index, element, size);
         }
 
+        /** Returns the changed collection, given the undo entry's first and last reference; this if unknown. */
         @Override
         protected Object changed(@Nullable Object first, @Nullable Object last) {
-            return first instanceof LoggedHeap<?> heap ? heap.owner : this;
+            return first instanceof LoggedHeap<?> heap ? heap.collection : this;
         }
 
         @Override
@@ -302,9 +304,10 @@ final class LoggedHeap<E> extends SpliceSource {
             ((LoggedHeap<?>) Objects.requireNonNull(log.takeReference())).undoAll(all);
         }
 
+        /** Returns the changed collection, given the undo entry's first and last reference; this if unknown. */
         @Override
         protected Object changed(@Nullable Object first, @Nullable Object last) {
-            return first instanceof LoggedHeap<?> heap ? heap.owner : this;
+            return first instanceof LoggedHeap<?> heap ? heap.collection : this;
         }
 
         @Override

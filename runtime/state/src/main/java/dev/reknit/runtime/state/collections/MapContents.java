@@ -11,55 +11,55 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the kinds of keys and values in a tracked map or set, and copies them as needed before they are returned. A
- * set counts as a map without values.
+ * Tracks the kinds of keys and values in a tracked map or set, and copies them as needed before they are returned. It
+ * also notifies the keeper of writes outside of scopes. A set counts as a map without values.
  *
  * <p><b>Hashes.</b> Changes can be undone one by one only while each key keeps the hash code that it was inserted with.
- * Once a key with a mutable hash code has been inserted, a scope copies the whole map on first access, and logs nothing
- * else.
+ * Once an <i>unstable</i> key, whose hash code may change, has been inserted, a scope copies the whole map on first
+ * access, and logs nothing else.
  *
  * <p><b>Contents.</b> Once a key or value that cannot log its own changes has been inserted
- * ({@link CopyRules#isCopied}), each one is passed to the log before it is returned, and copied if necessary. Until
- * then, reading costs no more than in the JDK class.
+ * ({@link CopyRules#isCopied}), each such object is copied for a rollback before it is returned, or reported to the
+ * keeper if no scope is open. Until then, reading costs no more than in the JDK class.
  *
  * <p>Neither condition is ever reset. Any thread that may use the map may use this object.
  */
 abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> {
 
     /**
-     * The last class of a key that needed no special handling: a one-entry cache. {@code ownValues} is the same cache
+     * The last class of a key that needed no special handling: a one-entry cache. The next field is the same cache
      * for values.
      */
-    private @Nullable Class<?> ownKeys;
+    private @Nullable Class<?> lastPlainKeyClass;
 
-    private @Nullable Class<?> ownValues;
+    private @Nullable Class<?> lastPlainValueClass;
 
     private boolean unstable;
 
-    /** Whether the keys count as unstable in command-logged calls only; see {@link KeyTypes}. */
-    private boolean unstableInCommands;
+    /** Whether the keys are unstable in replayable ("repeatable") calls only; see {@link KeyTypes}. */
+    private boolean unstableIfReplayable;
 
-    private boolean foreignKeys;
-    private boolean foreignValues;
+    private boolean untrackedKeys;
+    private boolean untrackedValues;
 
     /** Whether returning a key or value needs any work. */
-    private boolean guarded;
+    private boolean tracksReturned;
 
     MapContents() {}
 
     /** Creates the instance for a copy of the map. */
     MapContents(MapContents<K, V> from) {
-        ownKeys = from.ownKeys;
-        ownValues = from.ownValues;
+        lastPlainKeyClass = from.lastPlainKeyClass;
+        lastPlainValueClass = from.lastPlainValueClass;
         unstable = from.unstable;
-        unstableInCommands = from.unstableInCommands;
-        foreignKeys = from.foreignKeys;
-        foreignValues = from.foreignValues;
-        guarded = from.guarded;
+        unstableIfReplayable = from.unstableIfReplayable;
+        untrackedKeys = from.untrackedKeys;
+        untrackedValues = from.untrackedValues;
+        tracksReturned = from.tracksReturned;
     }
 
     /** The map or set. */
-    abstract Marked owner();
+    abstract Marked collection();
 
     /** All keys. */
     abstract @Nullable Object[] keys();
@@ -70,8 +70,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     // ---- notifications outside scopes
 
     /** Returns whether a change must be logged or reported: a scope is open, or a keeper watches the map. */
-    final boolean isHeard(@Nullable UndoLog log) {
-        return log != null || owner().reknit$mark() < 0;
+    final boolean mustLogOrReport(@Nullable UndoLog log) {
+        return log != null || collection().reknit$mark() < 0;
     }
 
     /**
@@ -79,44 +79,44 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
      * since the notification may trigger a checkpoint.
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
-        if (log == null && owner().reknit$mark() < 0) {
-            Keeper.written(owner(), key);
+        if (log == null && collection().reknit$mark() < 0) { // A negative mark means watched.
+            Keeper.written(collection(), key);
         }
     }
 
     /** Like {@link #reportWrite}, for all keys. */
-    final void reportAll(@Nullable UndoLog log) {
-        if (log == null && owner().reknit$mark() < 0) {
-            Keeper.written(owner());
+    final void reportBulkWrite(@Nullable UndoLog log) {
+        if (log == null && collection().reknit$mark() < 0) { // A negative mark means watched.
+            Keeper.written(collection());
         }
     }
 
     // ---- insertions
 
     /** Notes a key and a value before they are inserted. */
-    final void note(@Nullable Object key, @Nullable Object value) {
-        UndoLog.given(key, value);
+    final void noteEntry(@Nullable Object key, @Nullable Object value) {
+        UndoLog.given(key, value); // Recorded if recovery will replay the running call.
         classifyKey(key);
         classifyValue(value);
     }
 
     final void noteKey(@Nullable Object key) {
-        UndoLog.given(key);
+        UndoLog.given(key); // Recorded if recovery will replay the running call.
         classifyKey(key);
     }
 
     private void classifyKey(@Nullable Object key) {
-        if (key != null && key.getClass() != ownKeys) {
+        if (key != null && key.getClass() != lastPlainKeyClass) {
             boolean stable = hasStableHash(key);
             boolean copied = CopyRules.isCopied(key);
             if (stable && !copied) {
-                ownKeys = key.getClass();
+                lastPlainKeyClass = key.getClass();
             } else {
                 boolean isValue = !stable && KeyTypes.isRecordOfValues(key);
-                unstableInCommands |= isValue;
+                unstableIfReplayable |= isValue;
                 unstable |= !stable && !isValue;
-                foreignKeys |= copied && !isValue;
-                guarded = true;
+                untrackedKeys |= copied && !isValue;
+                tracksReturned = true;
             }
         }
     }
@@ -127,41 +127,41 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     final void noteValue(@Nullable Object key, @Nullable Object value) {
-        UndoLog.mapped(key, value);
+        UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
         classifyValue(value);
     }
 
     private void classifyValue(@Nullable Object value) {
-        if (value != null && value.getClass() != ownValues) {
+        if (value != null && value.getClass() != lastPlainValueClass) {
             if (CopyRules.isCopied(value)) {
-                foreignValues = true;
-                guarded = true;
+                untrackedValues = true;
+                tracksReturned = true;
             } else {
-                ownValues = value.getClass();
+                lastPlainValueClass = value.getClass();
             }
         }
     }
 
     /** Returns whether a key with a mutable hash code has been inserted. */
-    final boolean isUnstable() {
-        return unstable || (unstableInCommands && UndoLog.repeatable() != null);
+    final boolean hasUnstableKeys() {
+        return unstable || (unstableIfReplayable && UndoLog.repeatable() != null);
     }
 
     /** Returns whether an untracked value has been inserted. */
-    final boolean hasForeignValues() {
-        return foreignValues;
+    final boolean hasUntrackedValues() {
+        return untrackedValues;
     }
 
     // ---- changes through views
 
     /** Logs the entry for a key before the JDK class removes it, within a scope. */
-    abstract void removing(@Nullable Object key, UndoLog log);
+    abstract void saveBeforeRemoval(@Nullable Object key, UndoLog log);
 
     /** Removes the element for a key from a JDK view, and returns whether it was present. */
     final boolean remove(@Nullable Object key, Collection<?> view, @Nullable Object element) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            removing(key, log);
+            saveBeforeRemoval(key, log);
         }
         boolean removed = view.remove(element);
         if (removed) {
@@ -174,7 +174,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     void remove(@Nullable Object key, Iterator<?> iterator) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            removing(key, log);
+            saveBeforeRemoval(key, log);
         }
         iterator.remove();
         reportWrite(key, log);
@@ -185,21 +185,21 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         noteValue(entry.getKey(), value);
         UndoLog log = UndoLog.current();
         if (log != null) {
-            setting(entry, log);
+            saveBeforeSetValue(entry, log);
         }
         V old = entry.setValue(value);
         reportWrite(entry.getKey(), log);
-        return out(old);
+        return trackReturned(old);
     }
 
     /** Logs an entry object before its value is set. The entry may have been removed from the map. */
-    abstract void setting(Map.Entry<K, V> entry, UndoLog log);
+    abstract void saveBeforeSetValue(Map.Entry<K, V> entry, UndoLog log);
 
     // ---- reads
 
     /** Reports an unpredictable iteration order to a replayable call. Called before the map is iterated. */
-    final void iterating() {
-        WrittenValues call = UndoLog.repeatable();
+    final void reportIfOrderUnsteady() {
+        WrittenValues call = UndoLog.repeatable(); // Null unless recovery will replay the running call.
         if (call != null && !hasSteadyOrder()) {
             call.metUnsteadyOrder();
         }
@@ -211,93 +211,93 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     /** Copies or reports a key or value that is about to be returned, and returns it. */
-    final <T extends @Nullable Object> T out(T object) {
-        if (guarded) {
+    final <T extends @Nullable Object> T trackReturned(T object) {
+        if (tracksReturned) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                reach(object, log);
-                Keeper.reading(owner(), object);
+                copyForRollback(object, log);
+                Keeper.reading(collection(), object); // Notifies the keeper if no open call is on its durable object.
             } else {
-                Keeper.handingOut(owner(), object);
+                Keeper.handingOut(collection(), object);
             }
         }
         return object;
     }
 
-    private void reach(@Nullable Object object, UndoLog log) {
-        if (isUnstable()) {
-            copy(log);
+    private void copyForRollback(@Nullable Object object, UndoLog log) {
+        if (hasUnstableKeys()) {
+            copyWholeMap(log);
         } else {
-            UndoLog.reach(object, log);
+            UndoLog.reach(object, log); // Copies it for a rollback, if it is untracked.
         }
     }
 
     /** Copies or reports all keys before they are exposed. */
-    final void reachKeys() {
-        iterating();
-        if (guarded) {
+    final void trackReturnedKeys() {
+        reportIfOrderUnsteady();
+        if (tracksReturned) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                reachKeys(log);
-            } else if (foreignKeys) {
-                Keeper.met(owner());
+                trackReturnedKeys(log);
+            } else if (untrackedKeys) {
+                Keeper.met(collection()); // Notifies the keeper that any untracked object in here may now be changed.
             }
         }
     }
 
     /** Copies or reports all values before they are exposed. */
-    final void reachValues() {
-        iterating();
-        if (guarded) {
+    final void trackReturnedValues() {
+        reportIfOrderUnsteady();
+        if (tracksReturned) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                reachValues(log);
-            } else if (foreignValues) {
-                Keeper.met(owner());
+                trackReturnedValues(log);
+            } else if (untrackedValues) {
+                Keeper.met(collection());
             }
         }
     }
 
     /** Copies or reports all keys and values before they are exposed. */
-    final void reachAll() {
-        iterating();
-        if (guarded) {
+    final void trackReturnedEntries() {
+        reportIfOrderUnsteady();
+        if (tracksReturned) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                reachKeys(log);
-                reachValues(log);
+                trackReturnedKeys(log);
+                trackReturnedValues(log);
             } else {
-                Keeper.met(owner());
+                Keeper.met(collection());
             }
         }
     }
 
-    private void reachKeys(UndoLog log) {
-        if (isUnstable()) {
-            copy(log);
-        } else if (foreignKeys) {
-            reach(keys(), log);
-            Keeper.reading(owner());
+    private void trackReturnedKeys(UndoLog log) {
+        if (hasUnstableKeys()) {
+            copyWholeMap(log);
+        } else if (untrackedKeys) {
+            copyForRollback(keys(), log);
+            Keeper.reading(collection()); // Notifies the keeper if no open call is on its durable object.
         }
     }
 
-    private void reachValues(UndoLog log) {
-        if (isUnstable()) {
-            copy(log);
-        } else if (foreignValues) {
-            reach(values(), log);
-            Keeper.reading(owner());
+    private void trackReturnedValues(UndoLog log) {
+        if (hasUnstableKeys()) {
+            copyWholeMap(log);
+        } else if (untrackedValues) {
+            copyForRollback(values(), log);
+            Keeper.reading(collection()); // Notifies the keeper if no open call is on its durable object.
         }
     }
 
-    private static void reach(@Nullable Object[] all, UndoLog log) {
+    private static void copyForRollback(@Nullable Object[] all, UndoLog log) {
         for (Object each : all) {
             UndoLog.reach(each, log);
         }
     }
 
     /** Copies the map, with all keys and values. */
-    final void copy(UndoLog log) {
-        log.copy(owner());
+    final void copyWholeMap(UndoLog log) {
+        log.copy(collection());
     }
 }

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The logging of a map or set that is not thread-safe: before a change, it logs the key's current mapping. Subclasses
- * provide the operations of the underlying JDK class, which log nothing.
+ * provide the operations of the underlying JDK class, which log nothing. A map with <i>unstable</i> keys, whose hash
+ * codes may change, is copied whole, not logged by key.
  */
 abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> extends MapContents<K, V> {
     MapLog() {}
@@ -16,7 +17,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     }
 
     /** Removes an entry during a rollback. */
-    void takeOut(@Nullable Object key) {
+    void undoInsertion(@Nullable Object key) {
         remove(key);
     }
 
@@ -35,8 +36,8 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     /** Logs a key's mapping before an entry is created or its value is replaced. */
     final void saveValue(@Nullable Object key, UndoLog log) {
-        if (isUnstable()) {
-            copy(log);
+        if (hasUnstableKeys()) {
+            copyWholeMap(log);
         } else {
             save(key, key, log);
         }
@@ -44,38 +45,38 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     /** Logs a key's mapping, with the stored key object, before a change that may remove it. */
     final void saveEntry(@Nullable Object key, UndoLog log) {
-        if (isUnstable()) {
-            copy(log);
+        if (hasUnstableKeys()) {
+            copyWholeMap(log);
         } else {
-            save(key, stored(key), log);
+            save(key, storedKey(key), log);
         }
     }
 
     /** Copies a key's value if necessary, before it is returned within a scope. */
-    final void reachValue(@Nullable Object key, UndoLog log) {
-        if (isUnstable()) {
-            copy(log);
-        } else if (hasForeignValues()) {
-            UndoLog.reach(get(key), log);
+    final void copyValueIfUntracked(@Nullable Object key, UndoLog log) {
+        if (hasUnstableKeys()) {
+            copyWholeMap(log);
+        } else if (hasUntrackedValues()) {
+            UndoLog.reach(get(key), log); // Copies it for a rollback, if it is untracked.
         }
     }
 
     private void save(@Nullable Object key, @Nullable Object stored, UndoLog log) {
         V value = get(key);
         if (value == null && !has(key)) {
-            MapUndo.absent(this, key, log);
+            MapUndo.logAbsent(this, key, log);
             return;
         }
-        if (hasForeignValues()) {
+        if (hasUntrackedValues()) {
             // The mutator returns the old value to its caller.
             UndoLog.reach(value, log);
         }
-        MapUndo.present(this, stored, value, log);
+        MapUndo.logPresent(this, stored, value, log);
     }
 
     /** Returns the stored key object that equals the given key, or the given key if it is absent. */
     @Nullable
-    Object stored(@Nullable Object key) {
+    Object storedKey(@Nullable Object key) {
         if (key == null) {
             return null;
         }
@@ -85,22 +86,22 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     /** Logs all entries before they are changed or removed. */
     final void saveAll(UndoLog log) {
-        if (isUnstable()) {
-            copy(log);
+        if (hasUnstableKeys()) {
+            copyWholeMap(log);
         } else {
-            MapUndo.all(this, keys(), values(), log);
+            MapUndo.logAll(this, keys(), values(), log);
         }
     }
 
     @Override
-    void removing(@Nullable Object key, UndoLog log) {
+    void saveBeforeRemoval(@Nullable Object key, UndoLog log) {
         saveEntry(key, log);
     }
 
     @Override
-    void setting(Map.Entry<K, V> entry, UndoLog log) {
-        if (isUnstable()) {
-            copy(log);
+    void saveBeforeSetValue(Map.Entry<K, V> entry, UndoLog log) {
+        if (hasUnstableKeys()) {
+            copyWholeMap(log);
         } else if (isAttached(entry)) {
             save(entry.getKey(), entry.getKey(), log);
         } else {
@@ -113,6 +114,6 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     /** Logs the value of an entry object that was removed from the map, before that value is set. */
     void saveDetached(Map.Entry<K, V> entry, UndoLog log) {
-        MapUndo.detached(entry, entry.getValue(), log);
+        MapUndo.logDetached(entry, entry.getValue(), log);
     }
 }

@@ -19,7 +19,7 @@ abstract class MapUndo extends CollectionUndo {
     private MapUndo() {}
 
     /** Logs that a key is absent. */
-    static void absent(MapLog<?, ?> map, @Nullable Object key, UndoLog log) {
+    static void logAbsent(MapLog<?, ?> map, @Nullable Object key, UndoLog log) {
         log.begin(2, 0);
         log.put(key);
         log.put(map);
@@ -27,7 +27,7 @@ abstract class MapUndo extends CollectionUndo {
     }
 
     /** Logs a key's current value. */
-    static void present(MapLog<?, ?> map, @Nullable Object key, @Nullable Object value, UndoLog log) {
+    static void logPresent(MapLog<?, ?> map, @Nullable Object key, @Nullable Object value, UndoLog log) {
         log.begin(3, 0);
         log.put(value);
         log.put(key);
@@ -36,7 +36,7 @@ abstract class MapUndo extends CollectionUndo {
     }
 
     /** Logs all entries of a map. */
-    static void all(MapLog<?, ?> map, @Nullable Object[] keys, @Nullable Object[] values, UndoLog log) {
+    static void logAll(MapLog<?, ?> map, @Nullable Object[] keys, @Nullable Object[] values, UndoLog log) {
         log.begin(3, 0);
         log.put(values);
         log.put(keys);
@@ -45,7 +45,7 @@ abstract class MapUndo extends CollectionUndo {
     }
 
     /** Logs the value of an entry that was removed from its map. */
-    static void detached(Map.Entry<?, ?> entry, @Nullable Object value, UndoLog log) {
+    static void logDetached(Map.Entry<?, ?> entry, @Nullable Object value, UndoLog log) {
         log.begin(2, 0);
         log.put(value);
         log.put(entry);
@@ -59,19 +59,21 @@ abstract class MapUndo extends CollectionUndo {
         undo((MapLog<?, ?>) Objects.requireNonNull(log.takeReference()), log);
     }
 
+    /** Returns true: the last reference of the undo entry stands for the map, and is not hashed as a value. */
     @Override
     protected boolean endsWithHolder() {
         return true;
     }
 
+    /** Returns the changed collection, given the undo entry's first and last reference; this if unknown. */
     @Override
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-        return last instanceof MapLog<?, ?> map ? map.owner() : this;
+        return last instanceof MapLog<?, ?> map ? map.collection() : this;
     }
 
     @Override
     protected int keyAt() {
-        return -2;
+        return -2; // The key is the second to last reference of the undo entry.
     }
 
     @Override
@@ -82,7 +84,7 @@ abstract class MapUndo extends CollectionUndo {
     private static final class Absent extends MapUndo {
         @Override
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
-            map.takeOut(log.takeReference());
+            map.undoInsertion(log.takeReference());
         }
     }
 
@@ -108,7 +110,7 @@ abstract class MapUndo extends CollectionUndo {
 
         @Override
         protected int keyAt() {
-            return 0;
+            return 0; // No single key: the undo entry covers the whole map.
         }
     }
 
@@ -120,6 +122,7 @@ abstract class MapUndo extends CollectionUndo {
             entry.setValue(log.takeReference());
         }
 
+        /** Returns false: a removed entry belongs to no map, so a commit has nothing to save for it. */
         @Override
         protected boolean isAboutState() {
             return false;

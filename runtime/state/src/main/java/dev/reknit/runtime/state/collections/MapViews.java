@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The views of tracked maps. They wrap the JDK's views, and log the changes that the JDK's views make without calling
- * the map. Their {@code clear} method calls the map's {@code clear}.
+ * the map. {@code clear} needs no logging here, because the JDK's views call the map for it. {@link MapContents} copies
+ * returned objects that cannot log their own changes, and reports an iteration whose order may differ in a replay.
  */
 final class MapViews {
     private MapViews() {}
@@ -55,25 +56,25 @@ final class MapViews {
 
         @Override
         public Spliterator<K> spliterator() {
-            map.reachKeys();
-            return new ShownSpliterator<>(keys.spliterator(), map::out);
+            map.trackReturnedKeys();
+            return new ShownSpliterator<>(keys.spliterator(), map::trackReturned);
         }
 
         @Override
         public void forEach(Consumer<? super K> action) {
-            map.reachKeys();
+            map.trackReturnedKeys();
             keys.forEach(action);
         }
 
         @Override
         public @Nullable Object[] toArray() {
-            map.reachKeys();
+            map.trackReturnedKeys();
             return keys.toArray();
         }
 
         @Override
         public <T extends @Nullable Object> T[] toArray(T[] array) {
-            map.reachKeys();
+            map.trackReturnedKeys();
             return keys.toArray(array);
         }
     }
@@ -112,25 +113,25 @@ final class MapViews {
 
         @Override
         public Spliterator<V> spliterator() {
-            map.reachValues();
-            return new ShownSpliterator<>(values.spliterator(), map::out);
+            map.trackReturnedValues();
+            return new ShownSpliterator<>(values.spliterator(), map::trackReturned);
         }
 
         @Override
         public void forEach(Consumer<? super V> action) {
-            map.reachValues();
+            map.trackReturnedValues();
             values.forEach(action);
         }
 
         @Override
         public @Nullable Object[] toArray() {
-            map.reachValues();
+            map.trackReturnedValues();
             return values.toArray();
         }
 
         @Override
         public <T extends @Nullable Object> T[] toArray(T[] array) {
-            map.reachValues();
+            map.trackReturnedValues();
             return values.toArray(array);
         }
     }
@@ -172,18 +173,18 @@ final class MapViews {
 
         @Override
         public Spliterator<Map.Entry<K, V>> spliterator() {
-            map.reachAll();
-            return new ShownSpliterator<>(entries.spliterator(), this::shown);
+            map.trackReturnedEntries();
+            return new ShownSpliterator<>(entries.spliterator(), this::wrap);
         }
 
         @Override
         public void forEach(Consumer<? super Map.Entry<K, V>> action) {
             Objects.requireNonNull(action);
-            map.iterating();
-            entries.forEach(each -> action.accept(shown(each)));
+            map.reportIfOrderUnsteady();
+            entries.forEach(each -> action.accept(wrap(each)));
         }
 
-        private Map.Entry<K, V> shown(Map.Entry<K, V> entry) {
+        private Map.Entry<K, V> wrap(Map.Entry<K, V> entry) {
             return new TrackedEntry<>(map, entry);
         }
     }

@@ -19,12 +19,13 @@ import java.util.Set;
 public final class NewCollections {
     private static final int JAVA_WITH_SEQUENCED = 21;
     private static final float LOAD = 0.75f;
-    private static final MethodHandle MAP = newest(TrackedLinkedHashMap.class);
-    private static final MethodHandle SET = newest(TrackedLinkedHashSet.class);
+    private static final MethodHandle MAP_CONVERTER = converterFor(TrackedLinkedHashMap.class);
+    private static final MethodHandle SET_CONVERTER = converterFor(TrackedLinkedHashSet.class);
 
     private NewCollections() {}
 
-    private static MethodHandle newest(Class<?> tracked) {
+    /** Returns the factory {@code of} of the {@code Sequenced} subclass, or the identity before Java 21. */
+    private static MethodHandle converterFor(Class<?> tracked) {
         MethodType type = MethodType.methodType(tracked, tracked);
         if (Runtime.version().feature() < JAVA_WITH_SEQUENCED) {
             return MethodHandles.identity(tracked);
@@ -43,7 +44,7 @@ public final class NewCollections {
     /** Converts a newly created, unpublished map to the tracked class for the running Java version. */
     public static <K, V> TrackedLinkedHashMap<K, V> fitting(TrackedLinkedHashMap<K, V> created) {
         try {
-            return (TrackedLinkedHashMap<K, V>) MAP.invokeExact(created);
+            return (TrackedLinkedHashMap<K, V>) MAP_CONVERTER.invokeExact(created);
         } catch (Throwable failure) {
             throw unchecked(failure);
         }
@@ -52,7 +53,7 @@ public final class NewCollections {
     /** Converts a newly created, unpublished set to the tracked class for the running Java version. */
     public static <E> TrackedLinkedHashSet<E> fitting(TrackedLinkedHashSet<E> created) {
         try {
-            return (TrackedLinkedHashSet<E>) SET.invokeExact(created);
+            return (TrackedLinkedHashSet<E>) SET_CONVERTER.invokeExact(created);
         } catch (Throwable failure) {
             throw unchecked(failure);
         }

@@ -19,11 +19,14 @@ final class Offered extends Change {
         }
     }
 
-    /** A search key that matches one object by identity, and skips a given number of elements first. */
+    /**
+     * A search key that matches one object by identity, but not among the first {@code from} elements. A deque calls
+     * {@code equals} once for each element that it visits, so counting the calls gives the position.
+     */
     static final class Same {
         private final Object object;
         private final int from;
-        private int asked;
+        private int comparisons;
 
         Same(Object object, int from) {
             this.object = object;
@@ -31,13 +34,13 @@ final class Offered extends Change {
         }
 
         /** Returns how many elements came before the one that was found. */
-        int passed() {
-            return asked - 1;
+        int skipped() {
+            return comparisons - 1;
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return asked++ >= from && other == object;
+            return comparisons++ >= from && other == object;
         }
 
         @Override

@@ -9,44 +9,43 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares a sorted or linked map or set for a rollback. It logs each key before a change, or copies the whole
- * collection if it has ever held a key whose hash code or order may change. It also copies returned keys and values
- * that cannot log their own changes. The collection shares this object with its views, iterators and entries, which all
- * call it before they change or return anything.
+ * collection if it has ever held an <i>unstable</i> key, whose hash code or order may change. It also copies returned
+ * keys and values that cannot log their own changes. Outside of scopes, it notifies the keeper instead. The collection
+ * shares this object with its views, iterators and entries, which all call it before they change or return anything.
  *
  * @param <K> keys, or elements of a set
  */
 abstract class OrderedContents<K> extends SpliceSource {
-    private Marked owner;
+    private Marked collection;
 
     /** Whether a key's hash code or order may change, in which case the whole collection is copied. */
     private boolean unstable;
 
-    /** Whether the keys count as unstable in command-logged calls only; see {@link KeyTypes}. */
-    private boolean unstableInCommands;
+    /** Whether the keys are unstable in replayable ("repeatable") calls only; see {@link KeyTypes}. */
+    private boolean unstableIfReplayable;
 
     /** Whether the collection may hold an untracked key or value. */
-    private boolean reaching;
+    private boolean mayHoldUntracked;
 
     /** A one-entry cache: the last class of a key that was found to be stable. */
-    private @Nullable Class<?> stable;
+    private @Nullable Class<?> lastStableKeyClass;
 
     /** A one-entry cache: the last class of a value that was found to need no copy. */
-    private @Nullable Class<?> harmless;
+    private @Nullable Class<?> lastPlainValueClass;
 
-    OrderedContents(Marked owner) {
-        this.owner = owner;
+    OrderedContents(Marked collection) {
+        this.collection = collection;
     }
 
-    final Marked owner() {
-        return owner;
+    final Marked collection() {
+        return collection;
     }
 
     /**
-     * Transfers these contents to another collection. No other code may have obtained a reference to the previous
-     * owner.
+     * Transfers these contents to another collection. No other code may have obtained a reference to the previous one.
      */
-    final void owner(Marked now) {
-        owner = now;
+    final void transferTo(Marked now) {
+        collection = now;
     }
 
     /**
@@ -62,37 +61,37 @@ abstract class OrderedContents<K> extends SpliceSource {
     abstract int size();
 
     /** Notes that the ordering itself is mutable. */
-    final void unstable() {
+    final void noteUnstableOrder() {
         unstable = true;
-        reaching = true;
+        mayHoldUntracked = true;
     }
 
-    /** Returns whether a mutable key nevertheless keeps its position in this collection. */
+    /** Returns whether a key that {@link CopyRules#isStable} rejects nevertheless keeps its position here. */
     boolean keepsItsPlace(Object key) {
         return KeyTypes.isRecordOfValues(key);
     }
 
-    final boolean isUnstable() {
-        return unstable || (unstableInCommands && UndoLog.repeatable() != null);
+    final boolean hasUnstableKeys() {
+        return unstable || (unstableIfReplayable && UndoLog.repeatable() != null);
     }
 
-    /** Classifies a possibly new key before it is inserted. */
-    final void admit(K key, @Nullable UndoLog log) {
-        UndoLog.given(key);
-        if (!unstable && key != null && key.getClass() != stable) {
+    /** Classifies a key before it is inserted. The first unstable key makes an open scope copy the collection. */
+    final void noteKey(K key, @Nullable UndoLog log) {
+        UndoLog.given(key); // Recorded if recovery will replay the running call.
+        if (!unstable && key != null && key.getClass() != lastStableKeyClass) {
             if (CopyRules.isStable(key)) {
-                stable = key.getClass();
+                lastStableKeyClass = key.getClass();
             } else if (keepsItsPlace(key)) {
-                if (!unstableInCommands && log != null && UndoLog.repeatable() != null) {
-                    log.copy(owner);
+                if (!unstableIfReplayable && log != null && UndoLog.repeatable() != null) {
+                    log.copy(collection);
                 }
-                unstableInCommands = true;
-                reaching = true;
+                unstableIfReplayable = true;
+                mayHoldUntracked = true;
             } else {
                 if (log != null) {
-                    log.copy(owner);
+                    log.copy(collection);
                 }
-                unstable();
+                noteUnstableOrder();
             }
         }
     }
@@ -102,46 +101,46 @@ abstract class OrderedContents<K> extends SpliceSource {
      * change, since the notification may trigger a checkpoint.
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
-        if (log == null && owner.reknit$mark() < 0) {
-            Keeper.written(owner, key);
+        if (log == null && collection.reknit$mark() < 0) { // A negative mark means watched.
+            Keeper.written(collection, key);
         }
     }
 
     /** Like {@link #reportWrite}, for all keys. */
-    final void reportAll(@Nullable UndoLog log) {
-        if (log == null && owner.reknit$mark() < 0) {
-            Keeper.written(owner);
+    final void reportBulkWrite(@Nullable UndoLog log) {
+        if (log == null && collection.reknit$mark() < 0) { // A negative mark means watched.
+            Keeper.written(collection);
         }
     }
 
     /** Classifies and logs a new or existing key before it is inserted. */
-    final void putting(K key, @Nullable UndoLog log) {
-        admit(key, log);
-        changing(key, log);
+    final void saveBeforePut(K key, @Nullable UndoLog log) {
+        noteKey(key, log);
+        saveBeforeChange(key, log);
     }
 
     /** Classifies an inserted value. Must be called before the value is returned to anyone. */
-    final void value(@Nullable Object key, @Nullable Object value) {
-        UndoLog.mapped(key, value);
-        if (!reaching && value != null && value.getClass() != harmless) {
+    final void noteValue(@Nullable Object key, @Nullable Object value) {
+        UndoLog.mapped(key, value); // Recorded if recovery will replay the running call.
+        if (!mayHoldUntracked && value != null && value.getClass() != lastPlainValueClass) {
             if (CopyRules.isCopied(value)) {
-                reaching = true;
+                mayHoldUntracked = true;
             } else {
-                harmless = value.getClass();
+                lastPlainValueClass = value.getClass();
             }
         }
     }
 
     /** Logs a key before its mapping is changed or removed. */
-    final void changing(K key, @Nullable UndoLog log) {
-        if (log != null && logs(log)) {
+    final void saveBeforeChange(K key, @Nullable UndoLog log) {
+        if (log != null && logsByKeyElseCopy(log)) {
             save(key, log);
         }
     }
 
     /** Logs a key before a change, when the caller knows whether it is present. */
-    final void changing(K key, boolean present, @Nullable UndoLog log) {
-        if (log != null && logs(log)) {
+    final void saveBeforeChange(K key, boolean present, @Nullable UndoLog log) {
+        if (log != null && logsByKeyElseCopy(log)) {
             if (present) {
                 save(key, log);
             } else {
@@ -151,57 +150,57 @@ abstract class OrderedContents<K> extends SpliceSource {
     }
 
     /** Returns true if the caller must log its change. Otherwise this method has copied the whole collection. */
-    final boolean logs(UndoLog log) {
-        boolean copies = isUnstable();
+    final boolean logsByKeyElseCopy(UndoLog log) {
+        boolean copies = hasUnstableKeys();
         if (copies) {
-            log.copy(owner);
+            log.copy(collection);
         }
         return !copies;
     }
 
     /** Returns whether returning a key or value may need a copy or a report. */
-    final boolean isReaching() {
-        return reaching;
+    final boolean mayHoldUntracked() {
+        return mayHoldUntracked;
     }
 
     /** Copies or reports an object that is about to be returned, and returns it. Accepts null. */
     @SuppressWarnings("NullAway")
-    final <T> T out(@Nullable T object) {
-        if (reaching) {
-            reach(object);
+    final <T> T trackReturned(@Nullable T object) {
+        if (mayHoldUntracked) {
+            copyOrReport(object);
         }
         return object;
     }
 
-    /** Like {@link #out}, for the key and value of an entry snapshot. */
-    final <T extends Map.@Nullable Entry<?, ?>> T entryOut(T entry) {
-        if (reaching && entry != null) {
-            reach(entry.getKey());
-            reach(entry.getValue());
+    /** Like {@link #trackReturned}, for the key and value of an entry snapshot. */
+    final <T extends Map.@Nullable Entry<?, ?>> T trackReturnedEntry(T entry) {
+        if (mayHoldUntracked && entry != null) {
+            copyOrReport(entry.getKey());
+            copyOrReport(entry.getValue());
         }
         return entry;
     }
 
-    /** Like {@link #out}, for objects that are about to be exposed in bulk. */
-    final void allOut(Iterable<?> objects) {
-        if (reaching && (UndoLog.current() != null || owner.reknit$mark() != 0)) {
-            objects.forEach(this::reach);
+    /** Like {@link #trackReturned}, for objects that are about to be exposed in bulk. */
+    final void trackAllReturned(Iterable<?> objects) {
+        if (mayHoldUntracked && (UndoLog.current() != null || collection.reknit$mark() != 0)) {
+            objects.forEach(this::copyOrReport);
         }
     }
 
-    private void reach(@Nullable Object object) {
+    private void copyOrReport(@Nullable Object object) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            logs(log);
-            UndoLog.reach(object, log);
-            Keeper.reading(owner, object);
+            logsByKeyElseCopy(log); // Called only for the copy.
+            UndoLog.reach(object, log); // Copies it for a rollback, if it is untracked.
+            Keeper.reading(collection, object); // Notifies the keeper if no open call is on its durable object.
         } else {
-            Keeper.handingOut(owner, object);
+            Keeper.handingOut(collection, object);
         }
     }
 
     /** As {@link #reportWrite}, for use in the result of a successful change. Returns true. */
-    final boolean reported(@Nullable Object key, @Nullable UndoLog log) {
+    final boolean reportSuccess(@Nullable Object key, @Nullable UndoLog log) {
         reportWrite(key, log);
         return true;
     }

@@ -17,15 +17,13 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
     private final MapContents<K, V> map;
     private final Map<? extends K, ? extends V> from;
 
-    /**
-     * Receives each key before its insertion, as {@code after} does after the insertion. Either is null if it is not
-     * needed.
-     */
-    private final @Nullable Consumer<K> before;
+    /** Logs each key within a scope; otherwise null. */
+    private final @Nullable Consumer<K> beforeInsert;
 
-    private final @Nullable Consumer<K> after;
+    /** Reports each key of a published map to the keeper outside a scope; otherwise null. */
+    private final @Nullable Consumer<K> afterInsert;
 
-    /** Creates the source for a map that is not yet published. */
+    /** Creates the source for a map that needs no logging or report for each key, such as a new one. */
     PutAllSource(MapContents<K, V> map, Map<? extends K, ? extends V> from) {
         this(map, from, null, null);
     }
@@ -34,19 +32,19 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
     static <K extends @Nullable Object, V extends @Nullable Object> PutAllSource<K, V> logged(
             MapLog<K, V> map, Map<? extends K, ? extends V> from, @Nullable UndoLog log) {
         return log == null
-                ? new PutAllSource<>(map, from, null, key -> map.reportWrite(key, null))
+                ? new PutAllSource<>(map, from, null, key -> map.reportWrite(key, /* log= */ null))
                 : new PutAllSource<>(map, from, key -> map.saveValue(key, log), null);
     }
 
     private PutAllSource(
             MapContents<K, V> map,
             Map<? extends K, ? extends V> from,
-            @Nullable Consumer<K> before,
-            @Nullable Consumer<K> after) {
+            @Nullable Consumer<K> beforeInsert,
+            @Nullable Consumer<K> afterInsert) {
         this.map = map;
         this.from = from;
-        this.before = before;
-        this.after = after;
+        this.beforeInsert = beforeInsert;
+        this.afterInsert = afterInsert;
     }
 
     @Override
@@ -64,22 +62,22 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
 
             @Override
             public Iterator<Map.Entry<K, V>> iterator() {
-                return arriving(from.entrySet().iterator());
+                return intercept(from.entrySet().iterator());
             }
         };
     }
 
-    private Iterator<Map.Entry<K, V>> arriving(Iterator<? extends Map.Entry<? extends K, ? extends V>> entries) {
+    private Iterator<Map.Entry<K, V>> intercept(Iterator<? extends Map.Entry<? extends K, ? extends V>> entries) {
         return new Iterator<>() {
             private Map.@Nullable Entry<K, V> last;
 
             /** By the time of this call, the map has inserted the previous entry. */
             @Override
             public boolean hasNext() {
-                Map.Entry<K, V> put = last;
-                if (put != null && after != null) {
+                Map.Entry<K, V> inserted = last;
+                if (inserted != null && afterInsert != null) {
                     last = null;
-                    after.accept(put.getKey());
+                    afterInsert.accept(inserted.getKey());
                 }
                 return entries.hasNext();
             }
@@ -89,9 +87,9 @@ final class PutAllSource<K extends @Nullable Object, V extends @Nullable Object>
                 Map.Entry<? extends K, ? extends V> next = entries.next();
                 K key = next.getKey();
                 V value = next.getValue();
-                map.note(key, value);
-                if (before != null) {
-                    before.accept(key);
+                map.noteEntry(key, value);
+                if (beforeInsert != null) {
+                    beforeInsert.accept(key);
                 }
                 Map.Entry<K, V> arriving = new SimpleImmutableEntry<>(key, value);
                 last = arriving;

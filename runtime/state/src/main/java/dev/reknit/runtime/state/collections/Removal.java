@@ -22,6 +22,7 @@ final class Removal extends Change {
         elements.add(element);
     }
 
+    /** Undoes the removals as one replacement of the range from the first removed element to the last. */
     @Override
     void rollBack() {
         int from = removed.nextSetBit(0);

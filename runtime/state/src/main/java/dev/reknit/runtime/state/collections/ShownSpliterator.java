@@ -7,35 +7,35 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a JDK spliterator over a tracked map, and lets the undo log copy each element that cannot log its own changes.
- * A split may run on another thread, outside the checkpointed call, so code that creates one within a call first does
- * this for all elements.
+ * Wraps a JDK spliterator over a tracked map, and passes its elements through a function that lets the undo log copy
+ * each element that cannot log its own changes. A split may run on another thread, outside the checkpointed call, so
+ * the creator of this spliterator must first have all such elements copied.
  */
 final class ShownSpliterator<S extends @Nullable Object, T extends @Nullable Object> implements Spliterator<T> {
     private final Spliterator<S> real;
-    private final Function<S, T> shown;
+    private final Function<S, T> tracking;
 
-    ShownSpliterator(Spliterator<S> real, Function<S, T> shown) {
+    ShownSpliterator(Spliterator<S> real, Function<S, T> tracking) {
         this.real = real;
-        this.shown = shown;
+        this.tracking = tracking;
     }
 
     @Override
     public boolean tryAdvance(Consumer<? super T> action) {
         Objects.requireNonNull(action);
-        return real.tryAdvance(each -> action.accept(shown.apply(each)));
+        return real.tryAdvance(each -> action.accept(tracking.apply(each)));
     }
 
     @Override
     public void forEachRemaining(Consumer<? super T> action) {
         Objects.requireNonNull(action);
-        real.forEachRemaining(each -> action.accept(shown.apply(each)));
+        real.forEachRemaining(each -> action.accept(tracking.apply(each)));
     }
 
     @Override
     public @Nullable Spliterator<T> trySplit() {
         Spliterator<S> prefix = real.trySplit();
-        return prefix == null ? null : new ShownSpliterator<>(prefix, shown);
+        return prefix == null ? null : new ShownSpliterator<>(prefix, tracking);
     }
 
     @Override

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entry set of a {@link TrackedTreeMap} or of a submap. It wraps the JDK's set, iterators and entries, and logs
- * through the map's {@link OrderedContents}.
+ * through the map's {@link OrderedContents}. That also copies returned objects that cannot log their own changes, and
+ * reports writes outside of scopes to the keeper.
  */
 final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements TrackedCollection {
     private final transient OrderedContents<K> contents;
@@ -48,7 +49,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
         }
         K key = (K) ((Map.Entry<?, ?>) entry).getKey();
         UndoLog log = UndoLog.current();
-        contents.changing(key, log);
+        contents.saveBeforeChange(key, log);
         boolean removed = view.remove(entry);
         contents.reportWrite(key, log);
         return removed;
@@ -76,22 +77,22 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
 
         @Override
         public K getKey() {
-            return contents.out(entry.getKey());
+            return contents.trackReturned(entry.getKey());
         }
 
         @Override
         public V getValue() {
-            return contents.out(entry.getValue());
+            return contents.trackReturned(entry.getValue());
         }
 
         @Override
         public V setValue(V value) {
-            contents.value(entry.getKey(), value);
+            contents.noteValue(entry.getKey(), value);
             UndoLog log = UndoLog.current();
-            contents.changing(entry.getKey(), log);
+            contents.saveBeforeChange(entry.getKey(), log);
             V old = entry.setValue(value);
             contents.reportWrite(entry.getKey(), log);
-            return contents.out(old);
+            return contents.trackReturned(old);
         }
 
         @Override
@@ -140,7 +141,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
             }
             K key = removed.getKey(); // Read the key before the removal, which may reuse this entry for another key.
             UndoLog log = UndoLog.current();
-            contents.changing(key, log);
+            contents.saveBeforeChange(key, log);
             entries.remove();
             contents.reportWrite(key, log);
             last = null;

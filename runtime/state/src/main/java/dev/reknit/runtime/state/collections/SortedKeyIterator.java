@@ -4,7 +4,10 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** The JDK's iterator over keys in order, which logs a key before it removes it. */
+/**
+ * The JDK's iterator over keys in order, which logs a key before it removes it. Outside a scope, the removal is
+ * reported to the keeper instead. A returned key that cannot log its own changes is copied for a rollback.
+ */
 final class SortedKeyIterator<E> implements Iterator<E> {
     private final OrderedContents<E> contents;
     private final Iterator<E> keys;
@@ -26,15 +29,15 @@ final class SortedKeyIterator<E> implements Iterator<E> {
         E next = keys.next();
         last = next;
         removable = true;
-        return contents.out(next);
+        return contents.trackReturned(next);
     }
 
     @SuppressWarnings("NullAway") // The element is a key, which may be null if the comparator allows it.
     @Override
     public void remove() {
         UndoLog log = UndoLog.current();
-        if (removable) {
-            contents.changing(last, log);
+        if (removable) { // Otherwise the JDK's iterator throws below.
+            contents.saveBeforeChange(last, log);
         }
         keys.remove();
         contents.reportWrite(last, log);

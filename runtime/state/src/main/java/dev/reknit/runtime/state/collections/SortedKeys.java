@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The key set of a {@link TrackedTreeMap} or of a submap, or a subset of a {@link TrackedTreeSet}. It wraps the JDK's
- * view, and logs through the collection's {@link OrderedContents}.
+ * view, and logs through the collection's {@link OrderedContents}. That also copies returned objects that cannot log
+ * their own changes, and reports writes outside of scopes to the keeper.
  */
 final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, TrackedCollection, Serializable {
     private static final long serialVersionUID = 1L;
@@ -21,7 +22,10 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     private final transient OrderedContents<E> contents;
     private final transient NavigableSet<E> view;
 
-    /** A view of the same keys as {@code view}, from which further views are derived. */
+    /**
+     * The same keys as {@code view}, for deriving views. The JDK's key set of a whole map would derive them through the
+     * tracked map's methods, so they would be wrapped twice.
+     */
     private final transient NavigableSet<E> whole;
 
     /** Whether the keys belong to a map, in which case no key can be added. */
@@ -42,7 +46,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     /** Wraps a subset of a set. */
     static <E> SortedKeys<E> ofSet(OrderedContents<E> contents, NavigableSet<E> part) {
-        return new SortedKeys<>(contents, part, part, false);
+        return new SortedKeys<>(contents, part, part, /* ofMap= */ false);
     }
 
     /** Wraps the keys of a submap. */
@@ -55,7 +59,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
      * to derive further views.
      */
     static <E> SortedKeys<E> ofMap(OrderedContents<E> contents, NavigableSet<E> keys, NavigableSet<E> asPart) {
-        return new SortedKeys<>(contents, keys, asPart, true);
+        return new SortedKeys<>(contents, keys, asPart, /* ofMap= */ true);
     }
 
     private SortedKeys<E> part(NavigableSet<E> part) {
@@ -70,9 +74,9 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
             throw new UnsupportedOperationException();
         }
         UndoLog log = UndoLog.current();
-        contents.admit(element, log);
+        contents.noteKey(element, log);
         changing(element, log);
-        return view.add(element) && contents.reported(element, log);
+        return view.add(element) && contents.reportSuccess(element, log);
     }
 
     /**
@@ -81,7 +85,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
      */
     private void changing(E element, @Nullable UndoLog log) {
         if (log != null) {
-            contents.changing(element, contents.size() > 0 && view.contains(element), log);
+            contents.saveBeforeChange(element, /* present= */ contents.size() > 0 && view.contains(element), log);
         }
     }
 
@@ -90,25 +94,26 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
         changing((E) element, log);
-        return view.remove(element) && contents.reported(element, log);
+        return view.remove(element) && contents.reportSuccess(element, log);
     }
 
     @Override
     public @Nullable E pollFirst() {
-        return view.isEmpty() ? null : polled(view.first(), true);
+        return view.isEmpty() ? null : polled(view.first(), /* first= */ true);
     }
 
     @Override
     public @Nullable E pollLast() {
-        return view.isEmpty() ? null : polled(view.last(), false);
+        return view.isEmpty() ? null : polled(view.last(), /* first= */ false);
     }
 
+    /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E polled(E next, boolean first) {
         UndoLog log = UndoLog.current();
-        contents.changing(next, log);
+        contents.saveBeforeChange(next, log);
         E polled = first ? view.pollFirst() : view.pollLast();
         contents.reportWrite(next, log);
-        return contents.out(polled);
+        return contents.trackReturned(polled);
     }
 
     @Override
@@ -140,7 +145,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     @Override
     public Spliterator<E> spliterator() {
-        contents.allOut(view);
+        contents.trackAllReturned(view);
         return view.spliterator();
     }
 
@@ -151,32 +156,32 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     @Override
     public E first() {
-        return contents.out(view.first());
+        return contents.trackReturned(view.first());
     }
 
     @Override
     public E last() {
-        return contents.out(view.last());
+        return contents.trackReturned(view.last());
     }
 
     @Override
     public @Nullable E lower(E element) {
-        return contents.out(view.lower(element));
+        return contents.trackReturned(view.lower(element));
     }
 
     @Override
     public @Nullable E floor(E element) {
-        return contents.out(view.floor(element));
+        return contents.trackReturned(view.floor(element));
     }
 
     @Override
     public @Nullable E ceiling(E element) {
-        return contents.out(view.ceiling(element));
+        return contents.trackReturned(view.ceiling(element));
     }
 
     @Override
     public @Nullable E higher(E element) {
-        return contents.out(view.higher(element));
+        return contents.trackReturned(view.higher(element));
     }
 
     // ---- views

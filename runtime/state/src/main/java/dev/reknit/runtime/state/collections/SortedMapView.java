@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A submap or descending view of a {@link TrackedTreeMap}. It wraps the JDK's view, and logs through the map's
  * {@link OrderedContents}. Inherited methods call the ones here. A key outside the view's range may be logged as absent
- * before the JDK rejects it, which is harmless.
+ * before the JDK rejects it, which is harmless. {@code OrderedContents} also copies returned objects that cannot log
+ * their own changes, and reports writes outside of scopes to the keeper.
  */
 final class SortedMapView<K, V> extends AbstractMap<K, V>
         implements NavigableMap<K, V>, TrackedCollection, Serializable {
@@ -35,22 +36,22 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V put(K key, V value) {
-        contents.value(key, value);
+        contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
         putting(key, log);
         V old = view.put(key, value);
         contents.reportWrite(key, log);
-        return contents.out(old);
+        return contents.trackReturned(old);
     }
 
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
-        contents.value(key, value);
+        contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
         putting(key, log);
         V present = view.putIfAbsent(key, value);
         contents.reportWrite(key, log);
-        return contents.out(present);
+        return contents.trackReturned(present);
     }
 
     @SuppressWarnings("unchecked")
@@ -60,7 +61,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
         changing((K) key, log);
         V removed = view.remove(key);
         contents.reportWrite(key, log);
-        return contents.out(removed);
+        return contents.trackReturned(removed);
     }
 
     @Override
@@ -88,7 +89,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
-        contents.value(key, value);
+        contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
         putting(key, log);
         reachOld(key);
@@ -96,7 +97,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     }
 
     private void putting(K key, @Nullable UndoLog log) {
-        contents.admit(key, log);
+        contents.noteKey(key, log);
         changing(key, log);
     }
 
@@ -106,42 +107,44 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
      */
     private void changing(K key, @Nullable UndoLog log) {
         if (log != null) {
-            contents.changing(key, contents.size() > 0 && view.containsKey(key), log);
+            contents.saveBeforeChange(key, /* present= */ contents.size() > 0 && view.containsKey(key), log);
         }
     }
 
     /** Copies the old value if necessary, since the remapping function will receive it. */
     private void reachOld(K key) {
-        if (contents.isReaching()) {
-            contents.out(view.get(key));
+        if (contents.mayHoldUntracked()) {
+            contents.trackReturned(view.get(key));
         }
     }
 
+    /** Tracks the computed value that the map now holds for a key, and returns it. */
     private @Nullable V held(K key, @Nullable V result, @Nullable UndoLog log) {
         contents.reportWrite(key, log);
-        contents.value(key, result);
-        return contents.out(result);
+        contents.noteValue(key, result);
+        return contents.trackReturned(result);
     }
 
     @Override
     public Map.@Nullable Entry<K, V> pollFirstEntry() {
-        return polled(view.firstEntry(), true);
+        return polled(view.firstEntry(), /* first= */ true);
     }
 
     @Override
     public Map.@Nullable Entry<K, V> pollLastEntry() {
-        return polled(view.lastEntry(), false);
+        return polled(view.lastEntry(), /* first= */ false);
     }
 
+    /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private Map.@Nullable Entry<K, V> polled(Map.@Nullable Entry<K, V> next, boolean first) {
         if (next == null) {
             return null;
         }
         UndoLog log = UndoLog.current();
-        contents.changing(next.getKey(), log);
+        contents.saveBeforeChange(next.getKey(), log);
         Map.Entry<K, V> polled = first ? view.pollFirstEntry() : view.pollLastEntry();
         contents.reportWrite(next.getKey(), log);
-        return contents.entryOut(polled);
+        return contents.trackReturnedEntry(polled);
     }
 
     // ---- reading
@@ -163,7 +166,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V get(Object key) {
-        return contents.out(view.get(key));
+        return contents.trackReturned(view.get(key));
     }
 
     @Override
@@ -173,62 +176,62 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public K firstKey() {
-        return contents.out(view.firstKey());
+        return contents.trackReturned(view.firstKey());
     }
 
     @Override
     public K lastKey() {
-        return contents.out(view.lastKey());
+        return contents.trackReturned(view.lastKey());
     }
 
     @Override
     public @Nullable K lowerKey(K key) {
-        return contents.out(view.lowerKey(key));
+        return contents.trackReturned(view.lowerKey(key));
     }
 
     @Override
     public @Nullable K floorKey(K key) {
-        return contents.out(view.floorKey(key));
+        return contents.trackReturned(view.floorKey(key));
     }
 
     @Override
     public @Nullable K ceilingKey(K key) {
-        return contents.out(view.ceilingKey(key));
+        return contents.trackReturned(view.ceilingKey(key));
     }
 
     @Override
     public @Nullable K higherKey(K key) {
-        return contents.out(view.higherKey(key));
+        return contents.trackReturned(view.higherKey(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> firstEntry() {
-        return contents.entryOut(view.firstEntry());
+        return contents.trackReturnedEntry(view.firstEntry());
     }
 
     @Override
     public Map.@Nullable Entry<K, V> lastEntry() {
-        return contents.entryOut(view.lastEntry());
+        return contents.trackReturnedEntry(view.lastEntry());
     }
 
     @Override
     public Map.@Nullable Entry<K, V> lowerEntry(K key) {
-        return contents.entryOut(view.lowerEntry(key));
+        return contents.trackReturnedEntry(view.lowerEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> floorEntry(K key) {
-        return contents.entryOut(view.floorEntry(key));
+        return contents.trackReturnedEntry(view.floorEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> ceilingEntry(K key) {
-        return contents.entryOut(view.ceilingEntry(key));
+        return contents.trackReturnedEntry(view.ceilingEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> higherEntry(K key) {
-        return contents.entryOut(view.higherEntry(key));
+        return contents.trackReturnedEntry(view.higherEntry(key));
     }
 
     // ---- views

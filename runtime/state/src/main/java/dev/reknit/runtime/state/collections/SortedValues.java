@@ -16,7 +16,7 @@ final class SortedValues<K, V> extends AbstractCollection<V> implements TrackedC
     /**
      * Creates the view.
      *
-     * @param entries the tracked entries, whose iterator removes
+     * @param entries the tracked entries, whose iterator logs removals
      * @param view the JDK's view of the values, for reading in bulk
      */
     SortedValues(OrderedContents<K> contents, Collection<Map.Entry<K, V>> entries, Collection<V> view) {
@@ -58,7 +58,7 @@ final class SortedValues<K, V> extends AbstractCollection<V> implements TrackedC
 
     @Override
     public Spliterator<V> spliterator() {
-        contents.allOut(view);
+        contents.trackAllReturned(view); // Copies untracked values for a rollback now, as the JDK's spliterator cannot.
         return view.spliterator();
     }
 }

@@ -25,24 +25,25 @@ final class Sorting extends Change {
 
     @Override
     void rollBack() {
-        @Nullable Object[] order = before;
-        if (order == null) {
+        @Nullable Object[] oldOrder = before;
+        if (oldOrder == null) {
             return;
         }
         int[] index = {0};
-        boolean[] alone = {true};
+        boolean[] sameElements = {true};
+        // replaceAll holds the list's lock, so the check at the first element and the restoration are atomic.
         list.replaceAll(each -> {
             if (index[0] == 0) {
-                alone[0] = haveSame(list.toArray(), order);
+                sameElements[0] = haveSame(list.toArray(), oldOrder);
             }
-            return alone[0] ? order[index[0]++] : each;
+            return sameElements[0] ? oldOrder[index[0]++] : each;
         });
-        if (!alone[0]) {
-            Map<@Nullable Object, Integer> places = new IdentityHashMap<>();
-            for (int i = 0; i < order.length; i++) {
-                places.putIfAbsent(order[i], i);
+        if (!sameElements[0]) {
+            Map<@Nullable Object, Integer> oldIndexes = new IdentityHashMap<>();
+            for (int i = 0; i < oldOrder.length; i++) {
+                oldIndexes.putIfAbsent(oldOrder[i], i);
             }
-            list.sort(Comparator.comparingInt(each -> places.getOrDefault(each, Integer.MAX_VALUE)));
+            list.sort(Comparator.comparingInt(each -> oldIndexes.getOrDefault(each, Integer.MAX_VALUE)));
         }
     }
 

@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** The undo entry for a range of a {@link CopyOnWriteArrayList} that was replaced by other elements. */
+/**
+ * The undo entry for a range of a {@link CopyOnWriteArrayList} that was replaced by other elements. Other threads may
+ * have changed the list since. Undoing therefore uses {@code replaceAll} and {@code removeIf}, which visit the elements
+ * in order under the list's lock.
+ */
 final class Splice extends Change {
     private final CopyOnWriteArrayList<@Nullable Object> list;
-    private final int place;
+    private final int start;
 
     /** The removed elements. May be filled in while the change is made. */
     final List<@Nullable Object> before;
@@ -17,9 +21,9 @@ final class Splice extends Change {
     final List<@Nullable Object> after;
 
     @SuppressWarnings("unchecked")
-    Splice(CopyOnWriteArrayList<?> list, int place, List<?> before, List<?> after) {
+    Splice(CopyOnWriteArrayList<?> list, int start, List<?> before, List<?> after) {
         this.list = (CopyOnWriteArrayList<@Nullable Object>) list;
-        this.place = place;
+        this.start = start;
         this.before = (List<@Nullable Object>) before;
         this.after = (List<@Nullable Object>) after;
     }
@@ -27,25 +31,25 @@ final class Splice extends Change {
     @Override
     void rollBack() {
         if (before.size() == after.size()) {
-            replace();
+            restoreInPlace();
             return;
         }
-        List<@Nullable Object> missing = new ArrayList<>(after);
-        if (!after.isEmpty() && !removeInPlace(missing)) {
-            missing.removeIf(this::removeLast);
+        List<@Nullable Object> notFound = new ArrayList<>(after);
+        if (!after.isEmpty() && !removeInPlace(notFound)) {
+            notFound.removeIf(this::removeLastOccurrence); // Another thread may have shifted them.
         }
         // An element that another thread has removed stays removed.
-        List<@Nullable Object> back = new ArrayList<>(before);
-        for (Object each : missing) {
-            removeSame(back, each);
+        List<@Nullable Object> toRestore = new ArrayList<>(before);
+        for (Object each : notFound) {
+            removeSame(toRestore, each);
         }
-        insert(back);
+        insert(toRestore);
     }
 
-    private void insert(List<@Nullable Object> back) {
+    private void insert(List<@Nullable Object> toRestore) {
         while (true) {
             try {
-                list.addAll(Math.min(place, list.size()), back);
+                list.addAll(Math.min(start, list.size()), toRestore);
                 return;
             } catch (IndexOutOfBoundsException shrunk) {
                 // Another thread removed elements between size() and addAll(); try again.
@@ -54,17 +58,17 @@ final class Splice extends Change {
     }
 
     /** Restores the range in one step. A position whose element another thread has replaced is left alone. */
-    private void replace() {
-        int[] index = {-place};
+    private void restoreInPlace() {
+        int[] index = {-start}; // Counts relative to the start of the range.
         list.replaceAll(each -> {
             int i = index[0]++;
             return i >= 0 && i < after.size() && each == after.get(i) ? before.get(i) : each;
         });
     }
 
-    /** Removes, in one step, the inserted elements that are still at their positions. */
-    private boolean removeInPlace(List<@Nullable Object> missing) {
-        int[] index = {-place};
+    /** Removes the inserted elements that have not moved, also from {@code notFound}. Returns whether that was all. */
+    private boolean removeInPlace(List<@Nullable Object> notFound) {
+        int[] index = {-start}; // Counts relative to the start of the range.
         boolean[] found = new boolean[after.size()];
         list.removeIf(each -> {
             int i = index[0]++;
@@ -72,13 +76,13 @@ final class Splice extends Change {
         });
         for (int i = after.size() - 1; i >= 0; i--) {
             if (found[i]) {
-                missing.remove(i);
+                notFound.remove(i);
             }
         }
-        return missing.isEmpty();
+        return notFound.isEmpty();
     }
 
-    private boolean removeLast(@Nullable Object element) {
+    private boolean removeLastOccurrence(@Nullable Object element) {
         @Nullable Object[] now = list.toArray();
         int last = now.length - 1;
         while (last >= 0 && now[last] != element) {

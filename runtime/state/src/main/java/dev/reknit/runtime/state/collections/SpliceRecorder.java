@@ -12,8 +12,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the changes of one tracked collection into disjoint index ranges, so that a store need not read the unchanged
- * elements.
+ * Merges the changes of one tracked collection into disjoint index ranges, the <i>splices</i>, so that a store need not
+ * read the unchanged elements.
  *
  * <p>The recorder records the mutations themselves rather than the entries of the undo log, because log entries are
  * visited more than once, and vanish in a rollback. It holds no elements; the new elements are read from the
@@ -30,18 +30,19 @@ public final class SpliceRecorder {
      */
     private static final int MAX_RANGES = 512;
 
+    // Each range takes STRIDE ints of the array, at these offsets.
     private static final int INDEX = 0;
     private static final int REMOVED = 1;
     private static final int ADDED = 2;
-    private static final int WIDTH = 3;
+    private static final int STRIDE = 3;
 
     /** The lock of the durable object. The reference is weak, because a collection may outlive its durable object. */
     private final WeakReference<InstanceLock> lock;
 
     /** The changed ranges in ascending order. Their indexes refer to the current contents of the collection. */
-    private int[] ranges = new int[2 * WIDTH];
+    private int[] ranges = new int[2 * STRIDE];
 
-    private int end;
+    private int usedLength;
     private int size;
     private volatile boolean invalid;
 
@@ -67,7 +68,7 @@ public final class SpliceRecorder {
         }
         SpliceRecorder recorder = new SpliceRecorder(lock);
         source.recorder = recorder;
-        source.recorderEnded();
+        source.releaseRecorderData();
         // Read the size last, after the recorder is attached, so that a concurrent change invalidates the recorder.
         recorder.size = sizeOf(collection);
         return recorder;
@@ -77,7 +78,7 @@ public final class SpliceRecorder {
     public static void distrust(Object object) {
         SpliceSource source = source(object);
         if (source != null) {
-            source.changedAnywhere();
+            source.reportChangeAtUnknownIndex();
         }
     }
 
@@ -123,17 +124,17 @@ public final class SpliceRecorder {
 
     /** Returns the number of splices, which are in ascending order. */
     public int splices() {
-        return end / WIDTH;
+        return usedLength / STRIDE;
     }
 
     /** Returns the index of a splice in the collection as it is now. */
     public int index(int splice) {
-        return ranges[splice * WIDTH + INDEX];
+        return ranges[splice * STRIDE + INDEX];
     }
 
     /** Returns how many elements a splice has removed. */
     public int removed(int splice) {
-        return ranges[splice * WIDTH + REMOVED];
+        return ranges[splice * STRIDE + REMOVED];
     }
 
     /** Returns the size of the collection after the recorded changes. */
@@ -143,7 +144,7 @@ public final class SpliceRecorder {
 
     /** Forgets the splices. */
     public void clear() {
-        end = 0;
+        usedLength = 0;
     }
 
     /**
@@ -152,7 +153,7 @@ public final class SpliceRecorder {
      */
     public void read(Object collection, int splice, Consumer<@Nullable Object> to, LongConsumer words) {
         int index = index(splice);
-        int count = ranges[splice * WIDTH + ADDED];
+        int count = ranges[splice * STRIDE + ADDED];
         if (count == 0) {
             return;
         }
@@ -198,9 +199,9 @@ public final class SpliceRecorder {
     }
 
     /** Returns whether this thread can record a change. */
-    boolean accepts() {
-        InstanceLock owner = invalid ? null : lock.get();
-        return owner != null && owner.isHeldByCurrentThread() && !updating;
+    boolean canRecord() {
+        InstanceLock objectLock = invalid ? null : lock.get();
+        return objectLock != null && objectLock.isHeldByCurrentThread() && !updating;
     }
 
     void invalidate() {
@@ -210,7 +211,7 @@ public final class SpliceRecorder {
     }
 
     void record(int index, int removed, int added) {
-        if (!accepts() || index < 0 || removed > size - index || end == MAX_RANGES * WIDTH) {
+        if (!canRecord() || index < 0 || removed > size - index || usedLength == MAX_RANGES * STRIDE) {
             invalidate();
             return;
         }
@@ -222,32 +223,34 @@ public final class SpliceRecorder {
 
     /** Merges the ranges that a change touches into one range, and shifts the ranges that follow. */
     private void merge(int index, int removed, int added) {
-        int behind = end;
-        while (behind > 0 && ranges[behind - WIDTH + INDEX] > index + removed) {
-            behind -= WIDTH;
+        int behind = usedLength;
+        while (behind > 0 && ranges[behind - STRIDE + INDEX] > index + removed) {
+            behind -= STRIDE;
             ranges[behind + INDEX] += added - removed;
         }
         int first = behind;
         int from = index;
         int to = index + removed;
         int grown = 0;
-        while (first > 0 && ranges[first - WIDTH + INDEX] + ranges[first - WIDTH + ADDED] >= index) {
-            first -= WIDTH;
+        while (first > 0 && ranges[first - STRIDE + INDEX] + ranges[first - STRIDE + ADDED] >= index) {
+            first -= STRIDE;
             from = Math.min(from, ranges[first + INDEX]);
             to = Math.max(to, ranges[first + INDEX] + ranges[first + ADDED]);
             grown += ranges[first + ADDED] - ranges[first + REMOVED];
         }
+        // The span from..to had "grown" fewer elements before the earlier changes that are merged here.
         replace(first, behind, from, to - from - grown, to - from - removed + added);
     }
 
+    /** Replaces the ranges from offset {@code first} up to {@code behind} by one range, or by none if it is empty. */
     private void replace(int first, int behind, int index, int removed, int added) {
-        int next = removed == 0 && added == 0 ? first : first + WIDTH;
+        int next = removed == 0 && added == 0 ? first : first + STRIDE;
         if (next != behind) {
-            if (next > behind && end == ranges.length) {
-                ranges = Arrays.copyOf(ranges, 2 * end);
+            if (next > behind && usedLength == ranges.length) {
+                ranges = Arrays.copyOf(ranges, 2 * usedLength);
             }
-            System.arraycopy(ranges, behind, ranges, next, end - behind);
-            end += next - behind;
+            System.arraycopy(ranges, behind, ranges, next, usedLength - behind);
+            usedLength += next - behind;
         }
         if (next > first) {
             ranges[first + INDEX] = index;

@@ -12,15 +12,18 @@ class SpliceSource {
     volatile @Nullable SpliceRecorder recorder;
 
     /** Reports that elements at an index were replaced. */
-    final void spliced(int index, int removed, int added) {
+    final void reportSplice(int index, int removed, int added) {
         SpliceRecorder to = recorder;
         if (to != null) {
             to.record(index, removed, added);
         }
     }
 
-    /** Reports a change of a linked structure, which knows an index only at its ends. */
-    final void splicedAtEnd(boolean atHead, boolean atTail, int removed, int added) {
+    /**
+     * Reports a change of a linked structure, which knows an index only at its ends. A change in the middle invalidates
+     * the recorder.
+     */
+    final void reportLinkedSplice(boolean atHead, boolean atTail, int removed, int added) {
         SpliceRecorder to = recorder;
         if (to == null) {
             return;
@@ -32,17 +35,17 @@ class SpliceSource {
         }
     }
 
-    /** Reports that any element may have changed. */
-    final void changedAnywhere() {
+    /** Invalidates the recorder, so that the store compares the whole collection with its saved contents. */
+    final void reportChangeAtUnknownIndex() {
         SpliceRecorder to = recorder;
         if (to != null) {
             to.invalidate();
-            recorderEnded();
+            releaseRecorderData();
         }
     }
 
     /** Releases the data that was kept for a recorder. Called when the recorder is replaced or invalidated. */
-    void recorderEnded() {}
+    void releaseRecorderData() {}
 
     /** Returns whether a change may have been made that is not reported yet. */
     boolean isChanging() {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * object that it was found equal to. A lookup costs as much as one by the key, except in a tree bin, which is searched
  * without using the keys' order.
  *
+ * <p>For stores, this class also finds the stored keys of sorted collections, and decides which collections can be
+ * saved key by key. One with unstable keys, whose hash code or order may change, cannot.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class StoredKey {
@@ -41,13 +44,13 @@ public final class StoredKey {
     /** Returns whether a collection logs each key that a call changes, so that a store can save it by key. */
     public static boolean isLogged(Object collection) {
         if (collection instanceof TrackedHashMap<?, ?> map) {
-            return !map.table().isUnstable();
+            return !map.table().hasUnstableKeys();
         } else if (collection instanceof TrackedHashSet<?> set) {
-            return !set.table().isUnstable();
+            return !set.table().hasUnstableKeys();
         } else if (collection instanceof TrackedTreeMap<?, ?> map) {
-            return !map.contents.isUnstable();
+            return !map.contents.hasUnstableKeys();
         } else if (collection instanceof TrackedTreeSet<?> set) {
-            return !set.contents.isUnstable();
+            return !set.contents.hasUnstableKeys();
         }
         return collection instanceof TrackedConcurrentHashMap || collection instanceof TrackedEnumMap;
     }

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 abstract class SubListView<E extends @Nullable Object> extends AbstractList<E> implements RandomAccess {
     private final List<E> owner;
 
-    /** The JDK's sublist. It adds and removes through the methods of the owner, which log the change. */
+    /**
+     * The JDK's sublist. It adds and removes through the methods of the backing list ({@code owner}), which log the
+     * change.
+     */
     final List<E> under;
 
     SubListView(List<E> owner, List<E> under) {
@@ -22,7 +25,7 @@ abstract class SubListView<E extends @Nullable Object> extends AbstractList<E> i
         this.under = under;
     }
 
-    /** Returns the owner's tracker for the elements that are handed out. */
+    /** Returns the backing list's tracker, which copies returned elements that cannot log their own changes. */
     abstract Elements elements();
 
     @Override
@@ -32,7 +35,7 @@ abstract class SubListView<E extends @Nullable Object> extends AbstractList<E> i
 
     @Override
     public E get(int index) {
-        return elements().out(under.get(index));
+        return elements().trackReturned(under.get(index));
     }
 
     @Override
@@ -62,24 +65,24 @@ abstract class SubListView<E extends @Nullable Object> extends AbstractList<E> i
 
     @Override
     public @Nullable Object[] toArray() {
-        return elements().allOut(under.toArray());
+        return elements().trackAllReturned(under.toArray());
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
-        allOut();
+        trackAllReturned();
         return under.toArray(a);
     }
 
     @Override
     public void forEach(Consumer<? super E> action) {
-        allOut();
+        trackAllReturned();
         under.forEach(action);
     }
 
-    final void allOut() {
-        if (elements().anyCopied()) {
-            elements().allOut(under.toArray());
+    final void trackAllReturned() {
+        if (elements().mayHoldUntracked()) {
+            elements().trackAllReturned(under.toArray());
         }
     }
 

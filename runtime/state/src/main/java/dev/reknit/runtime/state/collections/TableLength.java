@@ -19,14 +19,14 @@ public final class TableLength {
     /** The length for a map with any other load factor. */
     static final int UNKNOWN = Integer.MIN_VALUE;
 
-    private static final int USUAL = 16;
+    private static final int DEFAULT_LENGTH = 16;
     private static final int MAX_LENGTH = 1 << 30;
 
     /**
      * Whether the copy constructor allocates the smallest sufficient table, as it does since Java 19 and in later
      * updates of earlier versions.
      */
-    private static final boolean ROUNDS_UP = isCopyShort();
+    private static final boolean SMALLEST_TABLE = copiesToSmallestTable();
 
     private TableLength() {}
 
@@ -34,26 +34,26 @@ public final class TableLength {
      * Returns whether the JDK's copy constructor allocates the smallest sufficient table. The probe copies twelve keys,
      * which fit a table of length 16; only in that table does the last key iterate second.
      */
-    private static boolean isCopyShort() {
+    private static boolean copiesToSmallestTable() {
         Map<Integer, Integer> map = new HashMap<>();
         for (int key = 0; key < 11; key++) {
             map.put(key, key);
         }
-        map.put(USUAL, USUAL);
-        return List.copyOf(new HashMap<>(map).keySet()).get(1) == USUAL;
+        map.put(DEFAULT_LENGTH, DEFAULT_LENGTH);
+        return List.copyOf(new HashMap<>(map).keySet()).get(1) == DEFAULT_LENGTH;
     }
 
     /** Returns the length for a new map with an initial capacity. */
-    static int asked(int capacity) {
-        return -powerFrom(capacity);
+    static int requested(int capacity) {
+        return -ceilingPowerOfTwo(capacity);
     }
 
-    private static int powerFrom(int capacity) {
+    private static int ceilingPowerOfTwo(int capacity) {
         return capacity <= 1 ? 1 : capacity >= MAX_LENGTH ? MAX_LENGTH : Integer.highestOneBit(capacity - 1) << 1;
     }
 
-    private static int made(int length) {
-        return length == 0 ? USUAL : Math.abs(length);
+    private static int allocated(int length) {
+        return length == 0 ? DEFAULT_LENGTH : Math.abs(length);
     }
 
     private static int maxEntries(int length) {
@@ -61,47 +61,49 @@ public final class TableLength {
     }
 
     /** Returns the length after an insertion that brings the map to this size. */
-    static int put(int length, int size) {
-        int made = made(length);
-        while (size > maxEntries(made) && made < MAX_LENGTH) {
-            made <<= 1;
+    static int afterPut(int length, int size) {
+        int allocated = allocated(length);
+        while (size > maxEntries(allocated) && allocated < MAX_LENGTH) {
+            allocated <<= 1;
         }
-        return made;
+        return allocated;
     }
 
     /** Returns whether a table holds this many entries without growing. */
     static boolean hasRoom(int length, int size) {
-        return size <= maxEntries(made(length));
+        return size <= maxEntries(allocated(length));
     }
 
     /** Returns the length that {@code putAll} chooses before it adds this many entries. */
-    static int putAll(int length, int others) {
-        if (others == 0) {
+    static int afterPutAll(int length, int incoming) {
+        if (incoming == 0) {
             return length;
         }
         if (length <= 0) {
-            return first(length, others, ROUNDS_UP);
+            return initialLength(length, incoming, SMALLEST_TABLE);
         }
         int longer = length;
-        while (others > maxEntries(longer) && longer < MAX_LENGTH) {
+        while (incoming > maxEntries(longer) && longer < MAX_LENGTH) {
             longer <<= 1;
         }
         return longer;
     }
 
-    private static int first(int asked, int others, boolean roundsUp) {
-        float least = roundsUp ? (float) Math.ceil(others / (double) LOAD) : others / LOAD + 1;
-        return (int) least > -asked ? powerFrom((int) least) : -asked;
+    private static int initialLength(int negatedRequest, int incoming, boolean smallestTable) {
+        float least = smallestTable ? (float) Math.ceil(incoming / (double) LOAD) : incoming / LOAD + 1;
+        return (int) least > -negatedRequest ? ceilingPowerOfTwo((int) least) : -negatedRequest;
     }
 
-    /** Returns whether the result of {@link #putAll} differs between Java versions. */
-    static boolean dependsOnVersion(int length, int others) {
-        return length <= 0 && others > 0 && first(length, others, true) != first(length, others, false);
+    /** Returns whether the result of {@link #afterPutAll} differs between Java versions. */
+    static boolean dependsOnVersion(int length, int incoming) {
+        return length <= 0
+                && incoming > 0
+                && initialLength(length, incoming, true) != initialLength(length, incoming, false);
     }
 
     /**
-     * Returns the expected size to store for a collection, so that it is recreated with a table of the same length. For
-     * an untracked collection, the default length for its size is assumed.
+     * Returns the <i>expected size</i> to store for a collection: a size from which {@link #capacity} recreates a table
+     * of the same length. For an untracked collection, the default length for its size is assumed.
      */
     public static int expected(Object collection, int size) {
         if (collection instanceof TrackedHashMap<?, ?> map) {
@@ -109,10 +111,10 @@ public final class TableLength {
         } else if (collection instanceof TrackedHashSet<?> set) {
             return expected(set.table().tableLength(), size);
         } else if (collection instanceof ConcurrentHashMap) {
-            return expected(put(0, size + 1), size); // ConcurrentHashMap resizes one entry sooner than HashMap.
+            return expected(afterPut(0, size + 1), size); // ConcurrentHashMap resizes one entry sooner than HashMap.
         }
         return collection.getClass() == HashMap.class || collection.getClass() == HashSet.class
-                ? expected(put(0, size), size)
+                ? expected(afterPut(0, size), size)
                 : size;
     }
 
@@ -132,12 +134,12 @@ public final class TableLength {
         if (expected == 0) {
             return;
         }
-        int filling = maxEntries(powerFrom(capacity(expected)) / 2) + 1;
+        int entriesToForceLength = maxEntries(ceilingPowerOfTwo(capacity(expected)) / 2) + 1;
         if (collection instanceof TrackedHashMap<?, ?> map && map.table().tableLength() != UNKNOWN) {
-            map.growFor(filling);
+            map.growFor(entriesToForceLength);
         } else if (collection instanceof TrackedHashSet<?> set
-                && isTooShort(set.table().tableLength(), filling)) {
-            set.growFor(filling);
+                && isTooShort(set.table().tableLength(), entriesToForceLength)) {
+            set.growFor(entriesToForceLength);
         }
     }
 
@@ -147,10 +149,11 @@ public final class TableLength {
 
     /** Returns whether two lengths differ, counting a missing table as the one that the first insertion allocates. */
     static boolean differs(int before, int now) {
-        return made(now) != made(before);
+        return allocated(now) != allocated(before);
     }
 
+    /** Returns 3/8 of the length, rounded up. Its capacity is just over half the length, which HashMap rounds up. */
     private static int expected(int length, int size) {
-        return length == UNKNOWN ? size : length == 0 ? 0 : (int) ((3L * made(length) + 7) / 8);
+        return length == UNKNOWN ? size : length == 0 ? 0 : (int) ((3L * allocated(length) + 7) / 8);
     }
 }

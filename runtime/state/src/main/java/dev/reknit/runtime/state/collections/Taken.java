@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class Taken extends Change {
     private final ConcurrentNodes<Object> queue;
     private @Nullable Object element;
-    private int place;
+    private int index;
 
     @SuppressWarnings("unchecked")
     Taken(ConcurrentNodes<?> queue) {
@@ -15,30 +15,32 @@ final class Taken extends Change {
     }
 
     /** Records that the head was removed. */
-    void first(Object polled) {
+    void headRemoved(Object polled) {
         element = polled;
         done = true;
     }
 
     /** Removes an element that was seen at the given index. Returns false if another thread has removed it. */
-    boolean take(Object seen, int behind) {
+    boolean take(Object seen, int seenAt) {
         element = seen;
-        place = behind;
-        return queue.removeFirst(seen, behind, this) || queue.removeFirst(seen, 0, this);
+        index = seenAt;
+        // If other threads have moved the element forward meanwhile, search again from the head.
+        return queue.removeFirst(seen, seenAt, this) || queue.removeFirst(seen, 0, this);
     }
 
+    /** Polls the elements before the index, and pushes them back with this one: a deque inserts only at its ends. */
     @Override
     void rollBack() {
-        ArrayDeque<Object> before = new ArrayDeque<>(place);
-        for (int i = 0; i < place; i++) {
-            Object each = queue.poll(null);
+        ArrayDeque<Object> prefix = new ArrayDeque<>(index);
+        for (int i = 0; i < index; i++) {
+            Object each = queue.poll(/* change= */ null);
             if (each != null) {
-                before.addFirst(each);
+                prefix.addFirst(each);
             }
         }
         if (element != null) {
-            before.addFirst(element);
+            prefix.addFirst(element);
         }
-        before.forEach(each -> queue.add(each, true, null));
+        prefix.forEach(each -> queue.add(each, /* first= */ true, /* change= */ null));
     }
 }

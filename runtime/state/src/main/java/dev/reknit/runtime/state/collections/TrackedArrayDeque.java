@@ -26,12 +26,13 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private transient Elements elements = new Elements(this);
 
     /** The number of modifications, by which an iterator detects that its index is stale. */
@@ -55,22 +56,22 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public E getFirst() {
-        return elements.out(super.getFirst());
+        return elements.trackReturned(super.getFirst());
     }
 
     @Override
     public E getLast() {
-        return elements.out(super.getLast());
+        return elements.trackReturned(super.getLast());
     }
 
     @Override
     public @Nullable E peekFirst() {
-        return elements.<@Nullable E>out(super.peekFirst());
+        return elements.<@Nullable E>trackReturned(super.peekFirst());
     }
 
     @Override
     public @Nullable E peekLast() {
-        return elements.<@Nullable E>out(super.peekLast());
+        return elements.<@Nullable E>trackReturned(super.peekLast());
     }
 
     @Override
@@ -81,7 +82,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public Object[] toArray() {
-        return elements.allOut(super.toArray());
+        return elements.trackAllReturned(super.toArray());
     }
 
     @Override
@@ -90,20 +91,21 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         return super.toArray(a);
     }
 
+    /** Copies or reports all untracked elements, before application code gets access to them. */
     private void allOut() {
-        if (elements.anyCopied()) {
-            elements.allOut(super.toArray());
+        if (elements.mayHoldUntracked()) {
+            elements.trackAllReturned(super.toArray());
         }
     }
 
     @Override
     public Iterator<E> iterator() {
-        return new Cursor(super.iterator(), 0, 1);
+        return new Cursor(super.iterator(), 0, /* step= */ 1);
     }
 
     @Override
     public Iterator<E> descendingIterator() {
-        return new Cursor(super.descendingIterator(), size() - 1, -1);
+        return new Cursor(super.descendingIterator(), size() - 1, /* step= */ -1);
     }
 
     @Override
@@ -119,18 +121,18 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public void addFirst(E element) {
-        UndoLog log = saveAddition(true);
-        elements.given(element);
+        UndoLog log = saveAddition(/* first= */ true);
+        elements.noteAdded(element);
         super.addFirst(element);
-        reportWrite(log, 0, 0, 1);
+        reportWrite(log, 0, /* removed= */ 0, /* added= */ 1);
     }
 
     @Override
     public void addLast(E element) {
-        UndoLog log = saveAddition(false);
-        elements.given(element);
+        UndoLog log = saveAddition(/* first= */ false);
+        elements.noteAdded(element);
         super.addLast(element);
-        reportWrite(log, size() - 1, 0, 1);
+        reportWrite(log, size() - 1, /* removed= */ 0, /* added= */ 1);
     }
 
     private @Nullable UndoLog saveAddition(boolean first) {
@@ -148,25 +150,25 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public @Nullable E pollFirst() {
-        E first = elements.<@Nullable E>out(super.peekFirst());
+        E first = elements.<@Nullable E>trackReturned(super.peekFirst());
         if (first == null) {
             return null;
         }
         UndoLog log = saveRemoval(0, first);
         super.pollFirst();
-        reportWrite(log, 0, 1, 0);
+        reportWrite(log, 0, /* removed= */ 1, /* added= */ 0);
         return first;
     }
 
     @Override
     public @Nullable E pollLast() {
-        E last = elements.<@Nullable E>out(super.peekLast());
+        E last = elements.<@Nullable E>trackReturned(super.peekLast());
         if (last == null) {
             return null;
         }
         UndoLog log = saveRemoval(size() - 1, last);
         super.pollLast();
-        reportWrite(log, size(), 1, 0);
+        reportWrite(log, size(), /* removed= */ 1, /* added= */ 0);
         return last;
     }
 
@@ -188,12 +190,12 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public boolean removeFirstOccurrence(@Nullable Object o) {
-        return o != null && removeNext(o, super.iterator(), 0, 1);
+        return o != null && removeNext(o, super.iterator(), 0, /* step= */ 1);
     }
 
     @Override
     public boolean removeLastOccurrence(@Nullable Object o) {
-        return o != null && removeNext(o, super.descendingIterator(), size() - 1, -1);
+        return o != null && removeNext(o, super.descendingIterator(), size() - 1, /* step= */ -1);
     }
 
     private boolean removeNext(Object o, Iterator<E> each, int index, int step) {
@@ -202,7 +204,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
             if (o.equals(element)) {
                 UndoLog log = saveRemoval(index, element);
                 each.remove();
-                reportWrite(log, index, 1, 0);
+                reportWrite(log, index, /* removed= */ 1, /* added= */ 0);
                 return true;
             }
         }
@@ -262,20 +264,20 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         return log;
     }
 
-    /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
+    /** Reports a completed change to the {@link SpliceRecorder}, and to the keeper if no scope is open. */
     private void reportWrite(@Nullable UndoLog log) {
-        elements.changedAnywhere();
+        elements.reportChangeAtUnknownIndex();
         notifyKeeper(log);
     }
 
     /** Reports a completed change at a known index. */
     private void reportWrite(@Nullable UndoLog log, int index, int removed, int added) {
-        elements.spliced(index, removed, added);
+        elements.reportSplice(index, removed, added);
         notifyKeeper(log);
     }
 
     private void notifyKeeper(@Nullable UndoLog log) {
-        if (log == null && mark < 0) {
+        if (log == null && mark < 0) { // A negative mark means watched.
             Keeper.written(this);
         }
     }
@@ -303,7 +305,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new ArrayDeque<>(this);
@@ -333,7 +335,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
         @Override
         public E next() {
-            E next = elements.out(under.next());
+            E next = elements.trackReturned(under.next());
             last = next;
             index += step;
             return next;
@@ -349,7 +351,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
                 log = saveAll();
             } else {
                 log = saveRemoval(index - step, removed);
-                index = Math.min(index, index - step);
+                index = Math.min(index, index - step); // Only an ascending iterator's next element shifts.
                 expected = changes;
             }
             under.remove();

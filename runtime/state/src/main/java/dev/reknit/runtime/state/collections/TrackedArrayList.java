@@ -33,12 +33,13 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private transient Elements elements = new Elements(this);
 
     /** Creates an empty list. */
@@ -52,8 +53,8 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     /** Creates a list of the elements of a collection. */
     public TrackedArrayList(Collection<? extends E> c) {
         super(c);
-        for (int i = 0; i < super.size() && !elements.anyCopied(); i++) {
-            elements.given(super.get(i));
+        for (int i = 0; i < super.size() && !elements.mayHoldUntracked(); i++) {
+            elements.noteAdded(super.get(i));
         }
     }
 
@@ -61,7 +62,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public E get(int index) {
-        return elements.out(super.get(index));
+        return elements.trackReturned(super.get(index));
     }
 
     /** Returns the first element. Overrides a method of the superclass since Java 21. */
@@ -74,6 +75,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return get(lastOr(size() - 1));
     }
 
+    /** Returns the given index, or throws if the list is empty. */
     private int lastOr(int index) {
         if (isEmpty()) {
             throw new NoSuchElementException();
@@ -89,7 +91,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public @Nullable Object[] toArray() {
-        return elements.allOut(super.toArray());
+        return elements.trackAllReturned(super.toArray());
     }
 
     @Override
@@ -98,9 +100,10 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return super.toArray(a);
     }
 
+    /** Copies or reports all untracked elements, before application code gets access to them. */
     private void allOut() {
-        if (elements.anyCopied()) {
-            elements.allOut(super.toArray());
+        if (elements.mayHoldUntracked()) {
+            elements.trackAllReturned(super.toArray());
         }
     }
 
@@ -137,11 +140,11 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public E set(int index, E element) {
-        elements.out(super.get(index));
+        elements.trackReturned(super.get(index));
         UndoLog log = saveElement(index);
-        elements.given(element);
+        elements.noteAdded(element);
         E old = super.set(index, element);
-        reportWrite(log, index, 1, 1);
+        reportWrite(log, index, /* removed= */ 1, /* added= */ 1);
         return old;
     }
 
@@ -162,18 +165,18 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public boolean add(E element) {
         UndoLog log = saveInsertion(size());
-        elements.given(element);
+        elements.noteAdded(element);
         super.add(element);
-        reportWrite(log, size() - 1, 0, 1);
+        reportWrite(log, size() - 1, /* removed= */ 0, /* added= */ 1);
         return true;
     }
 
     @Override
     public void add(int index, E element) {
         UndoLog log = saveInsertion(index);
-        elements.given(element);
+        elements.noteAdded(element);
         super.add(index, element);
-        reportWrite(log, index, 0, 1);
+        reportWrite(log, index, /* removed= */ 0, /* added= */ 1);
     }
 
     /** Adds an element at the front. Overrides a method of the superclass since Java 21. */
@@ -188,7 +191,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public E remove(int index) {
-        E old = elements.out(super.get(index));
+        E old = elements.trackReturned(super.get(index));
         UndoLog log = UndoLog.current();
         if (log != null) {
             log.begin(2, 2);
@@ -199,7 +202,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
             log.end(ArrayListUndo.REMOVED);
         }
         super.remove(index);
-        reportWrite(log, index, 1, 0);
+        reportWrite(log, index, /* removed= */ 1, /* added= */ 0);
         return old;
     }
 
@@ -228,9 +231,9 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     public boolean addAll(Collection<? extends E> c) {
         @Nullable Object[] added = c.toArray();
         UndoLog log = saveInsertion(size());
-        elements.given(added);
+        elements.noteAdded(added);
         super.addAll(new HandedArray<E>(added));
-        reportWrite(log, size() - added.length, 0, added.length);
+        reportWrite(log, size() - added.length, /* removed= */ 0, /* added= */ added.length);
         return added.length > 0;
     }
 
@@ -241,9 +244,9 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         }
         @Nullable Object[] added = c.toArray();
         UndoLog log = saveInsertion(index);
-        elements.given(added);
+        elements.noteAdded(added);
         super.addAll(index, new HandedArray<E>(added));
-        reportWrite(log, index, 0, added.length);
+        reportWrite(log, index, /* removed= */ 0, /* added= */ added.length);
         return added.length > 0;
     }
 
@@ -251,7 +254,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     protected void removeRange(int fromIndex, int toIndex) {
         UndoLog log = saveRange(fromIndex, toIndex);
         super.removeRange(fromIndex, toIndex);
-        reportWrite(log, fromIndex, toIndex - fromIndex, 0);
+        reportWrite(log, fromIndex, /* removed= */ toIndex - fromIndex, /* added= */ 0);
     }
 
     @Override
@@ -308,7 +311,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     /** Notes an element that an operator has produced, and returns it. */
     E given(E element) {
-        elements.given(element);
+        elements.noteAdded(element);
         return element;
     }
 
@@ -344,6 +347,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return log;
     }
 
+    /** Logs the old elements of a range that is about to be replaced; there are none for an insertion. */
     private void spliced(int from, @Nullable Object[] before, UndoLog log) {
         log.begin(2, 2);
         log.put(this);
@@ -353,20 +357,20 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         log.end(ArrayListUndo.SPLICED);
     }
 
-    /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
+    /** Reports a completed change to the {@link SpliceRecorder}, and to the keeper if no scope is open. */
     void reportWrite(@Nullable UndoLog log) {
-        elements.changedAnywhere();
+        elements.reportChangeAtUnknownIndex();
         notifyKeeper(log);
     }
 
     /** Reports a completed change at a known index. */
     void reportWrite(@Nullable UndoLog log, int index, int removed, int added) {
-        elements.spliced(index, removed, added);
+        elements.reportSplice(index, removed, added);
         notifyKeeper(log);
     }
 
     private void notifyKeeper(@Nullable UndoLog log) {
-        if (log == null && mark < 0) {
+        if (log == null && mark < 0) { // A negative mark means watched.
             Keeper.written(this);
         }
     }
@@ -394,7 +398,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new ArrayList<>(this);
@@ -402,7 +406,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     /** Restores the elements of a range, which may have become longer or shorter since. */
     void restoreEntry(int from, @Nullable Object[] before, int size) {
-        int now = before.length + size() - size;
+        int now = before.length + size() - size; // The range's current length; "size" is the list's old size.
         if (now != before.length) {
             super.removeRange(from, from + now);
             super.addAll(from, new HandedArray<E>(before));
@@ -413,12 +417,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
                 super.set(from + i, old);
             }
         }
-        if (before.length <= size / 16) {
-            elements.spliced(from, now, before.length);
+        if (before.length <= size / 16) { // A small range is simply saved again.
+            elements.reportSplice(from, now, before.length);
         } else {
-            // Invalidate the recorder. The store then compares the list with its saved contents, and so does not write
-            // the restored elements again.
-            elements.changedAnywhere();
+            // Without an index, the store compares the list with its saved contents, and so does not write the
+            // restored elements again.
+            elements.reportChangeAtUnknownIndex();
         }
     }
 }

@@ -22,7 +22,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -101,7 +101,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         if (log == null || fromIndex < 0 || toIndex <= fromIndex) {
             return log;
         }
-        if (toIndex - fromIndex >= length() >> 5) {
+        if (toIndex - fromIndex >= length() >> 5) { // At least 1/32 of the set.
             return saveAll(log);
         }
         log.begin(2, 2);
@@ -158,9 +158,9 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         return log;
     }
 
-    /** Reports a completed change to the recorder, and to the keeper if no scope is open. */
+    /** Reports a completed change to the {@link SpliceRecorder}, and to the keeper if no scope is open. */
     private void reportWrite(@Nullable UndoLog log) {
-        splices.changedAnywhere();
+        splices.reportChangeAtUnknownIndex();
         notifyKeeper(log);
     }
 
@@ -168,6 +168,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     private void reportWrite(@Nullable UndoLog log, int first, int last) {
         SpliceRecorder recorder = splices.recorder;
         if (recorder != null) {
+            // The recorder counts 64-bit words. Record the overwritten ones, then those gained or lost at the end.
             int before = recorder.size();
             int now = wordCount();
             int kept = Math.min(before, now);
@@ -187,7 +188,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     /** Returns the length of {@link #toLongArray}. */
     int wordCount() {
-        return Integer.divideUnsigned(length() + Long.SIZE - 1, Long.SIZE);
+        return Integer.divideUnsigned(length() + Long.SIZE - 1, Long.SIZE); // The sum may overflow.
     }
 
     long word(int index) {
@@ -199,7 +200,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private void notifyKeeper(@Nullable UndoLog log) {
-        if (log == null && mark < 0) {
+        if (log == null && mark < 0) { // A negative mark means watched.
             Keeper.written(this);
         }
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> implements TrackedCollection {
     private static final long serialVersionUID = 1L;
 
-    /** The epoch in which the key set was last requested. */
+    /** The {@linkplain UndoLog#epoch id of the scope} that last saved the key set, so that it does so only once. */
     private transient long keysAsked;
 
     /**
@@ -70,31 +70,31 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public @Nullable V put(K key, V value) {
-        entries.note(key, value);
+        entries.noteEntry(key, value);
         UndoLog log = UndoLog.current();
         if (log != null) {
-            return put(key, value, false, log);
+            return put(key, value, /* ifAbsent= */ false, log);
         }
         V old = super.put(key, value);
         count(old, value);
-        entries.reportWrite(key, null);
+        entries.reportWrite(key, /* log= */ null);
         return old;
     }
 
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
-        entries.note(key, value);
+        entries.noteEntry(key, value);
         UndoLog log = UndoLog.current();
         if (log != null) {
-            return put(key, value, true, log);
+            return put(key, value, /* ifAbsent= */ true, log);
         }
         V present = super.putIfAbsent(key, value);
         if (present == null) {
             count(null, value);
-            entries.reportWrite(key, null);
+            entries.reportWrite(key, /* log= */ null);
             return null;
         }
-        return entries.out(present);
+        return entries.trackReturned(present);
     }
 
     private @Nullable V put(K key, V value, boolean ifAbsent, UndoLog log) {
@@ -113,9 +113,9 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
-        if (!entries.isHeard(UndoLog.current())) {
+        if (!entries.mustLogOrReport(UndoLog.current())) {
             super.putAll(new PutAllSource<>(entries, from));
-            entries.reportAll(null);
+            entries.reportBulkWrite(/* log= */ null);
         } else {
             from.forEach(this::put);
         }
@@ -129,7 +129,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             V removed = super.remove(key);
             if (removed != null) {
                 count(removed, null);
-                entries.reportWrite(key, null);
+                entries.reportWrite(key, /* log= */ null);
             }
             return removed;
         }
@@ -156,7 +156,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             boolean done = value == null ? super.remove(key, expected) : super.replace((K) key, (V) expected, value);
             if (done) {
                 count(expected, value);
-                entries.reportWrite(key, null);
+                entries.reportWrite(key, /* log= */ null);
             }
             return done;
         }
@@ -183,7 +183,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (log == null) {
             V old = super.replace(key, value);
             if (old != null) {
-                entries.reportWrite(key, null);
+                entries.reportWrite(key, /* log= */ null);
             }
             return old;
         }
@@ -205,7 +205,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public void clear() {
         if (UndoLog.current() == null) {
             super.clear();
-            entries.reportAll(null);
+            entries.reportBulkWrite(/* log= */ null);
         } else {
             super.keySet().forEach(this::remove);
         }
@@ -217,7 +217,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         entries.noteKey(key);
         V known = super.get(key);
         if (known != null) {
-            return entries.out(known);
+            return entries.trackReturned(known);
         }
         UndoLog log = UndoLog.current();
         V value = super.computeIfAbsent(key, same -> computed(key, null, mapping.apply(same), log));
@@ -225,7 +225,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             return null;
         }
         entries.reportWrite(key, log);
-        return entries.out(value);
+        return entries.trackReturned(value);
     }
 
     @Override
@@ -235,7 +235,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         return reportWrite(
                 key,
                 super.computeIfPresent(
-                        key, (same, now) -> computed(key, now, remapping.apply(same, entries.out(now)), log)),
+                        key, (same, now) -> computed(key, now, remapping.apply(same, entries.trackReturned(now)), log)),
                 log);
     }
 
@@ -248,8 +248,8 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
                 key,
                 super.compute(
                         key,
-                        (same, now) ->
-                                computed(key, now, remapping.apply(same, now == null ? null : entries.out(now)), log)),
+                        (same, now) -> computed(
+                                key, now, remapping.apply(same, now == null ? null : entries.trackReturned(now)), log)),
                 log);
     }
 
@@ -264,7 +264,10 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
                 super.compute(
                         key,
                         (same, now) -> computed(
-                                key, now, now == null ? value : remapping.apply(entries.out(now), value), log)),
+                                key,
+                                now,
+                                now == null ? value : remapping.apply(entries.trackReturned(now), value),
+                                log)),
                 log);
     }
 
@@ -285,10 +288,11 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     }
 
     private void changing(Object key, @Nullable V now, @Nullable V next, UndoLog log) {
-        ConcurrentUndo.changing(this, next == null ? stored(key) : key, now, next, log);
+        ConcurrentUndo.saveBeforeChange(this, next == null ? stored(key) : key, now, next, log);
         count(now, next);
     }
 
+    /** Updates {@link #expectedSize} if a change of a value adds or removes its key. */
     private void count(@Nullable Object before, @Nullable Object after) {
         AtomicLong expected = expectedSize;
         if (expected != null && (before == null) != (after == null)) {
@@ -296,6 +300,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         }
     }
 
+    /** Returns the map's own key object that equals the given key, so that a rollback restores that object. */
     private Object stored(Object key) {
         StoredKey probe = new StoredKey(key);
         Object found = super.containsKey(probe) ? probe.found() : null;
@@ -305,11 +310,12 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function);
-        entries.iterating();
+        entries.reportIfOrderUnsteady();
         for (Map.Entry<K, V> each : super.entrySet()) {
             K key = each.getKey();
             V value = each.getValue();
-            while (value != null && !replace(key, value, function.apply(entries.out(key), entries.out(value)))) {
+            while (value != null
+                    && !replace(key, value, function.apply(entries.trackReturned(key), entries.trackReturned(value)))) {
                 value = super.get(key);
             }
         }
@@ -317,11 +323,11 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     /** Removes the entries that match, unless their values have changed since the test. */
     boolean removeIf(BiPredicate<K, V> test) {
-        entries.iterating();
+        entries.reportIfOrderUnsteady();
         boolean removed = false;
         for (Map.Entry<K, V> each : super.entrySet()) {
-            K key = entries.out(each.getKey());
-            V value = entries.out(each.getValue());
+            K key = entries.trackReturned(each.getKey());
+            V value = entries.trackReturned(each.getValue());
             removed |= test.test(key, value) && remove(key, value);
         }
         return removed;
@@ -333,9 +339,9 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public KeySetView<K, V> keySet() {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            entries.reachKeys();
+            entries.trackReturnedKeys();
             if (keysAsked != log.epoch()) {
-                KeySetUndo.asked(this, null, super.entrySet().toArray(), log);
+                KeySetUndo.saveEntries(this, null, super.entrySet().toArray(), log);
                 keysAsked = log.epoch();
             }
         } else {
@@ -347,18 +353,19 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public KeySetView<K, V> keySet(V mappedValue) {
         entries.noteValue(null, mappedValue);
-        // The view will add keys that this map never sees.
+        // The view will add keys that this map never sees. Assume that they are untracked, as an array is.
         entries.noteKey(new Object[0]);
         UndoLog log = UndoLog.current();
         if (log != null) {
-            entries.reachKeys();
-            KeySetUndo.asked(this, mappedValue, super.entrySet().toArray(), log);
+            entries.trackReturnedKeys();
+            KeySetUndo.saveEntries(this, mappedValue, super.entrySet().toArray(), log);
         } else {
             handingOutKeys();
         }
         return super.keySet(mappedValue);
     }
 
+    /** Starts to count the keys of a durable map, so that its size reveals changes through the key set. */
     private void handingOutKeys() {
         if (expectedSize == null && reknit$mark() != 0) {
             synchronized (entries) {
@@ -367,7 +374,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
                 }
             }
         }
-        Keeper.met(this);
+        Keeper.met(this); // Notifies the keeper that any untracked object in here may now be changed.
     }
 
     @Override
@@ -381,7 +388,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new ConcurrentHashMap<>(this);
@@ -394,7 +401,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         @Nullable
         V handedOut(MapContents<?, V> entries) {
             V found = value;
-            return found == null ? null : entries.out(found);
+            return found == null ? null : entries.trackReturned(found);
         }
     }
 }

@@ -32,13 +32,15 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private final transient Elements elements = new Elements(this);
+
     private final transient ConcurrentNodes<E> nodes = new ConcurrentNodes<>(this);
     private final transient ConcurrentLinkedDeque<E> deque = nodes.deque;
 
@@ -73,18 +75,18 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public @Nullable E peek() {
-        return elements.<@Nullable E>out(deque.peekFirst());
+        return elements.<@Nullable E>trackReturned(deque.peekFirst());
     }
 
     @Override
     public Object[] toArray() {
-        return elements.allOut(deque.toArray());
+        return elements.trackAllReturned(deque.toArray());
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
         T[] all = deque.toArray(a);
-        elements.allOut(all);
+        elements.trackAllReturned(all);
         return all;
     }
 
@@ -96,7 +98,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     @Override
     public void forEach(Consumer<? super E> action) {
         Objects.requireNonNull(action);
-        deque.forEach(element -> action.accept(elements.out(element)));
+        deque.forEach(element -> action.accept(elements.trackReturned(element)));
     }
 
     @Override
@@ -118,7 +120,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
             @Override
             public E next() {
-                E next = elements.out(under.next());
+                E next = elements.trackReturned(under.next());
                 last = next;
                 index++;
                 return next;
@@ -157,15 +159,15 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     @Override
     public boolean offer(E e) {
         Objects.requireNonNull(e);
-        elements.given(e);
+        elements.noteAdded(e);
         UndoLog log = UndoLog.current();
         if (log == null) {
-            nodes.add(e, false, null);
+            nodes.add(e, /* first= */ false, /* change= */ null);
             reportWrite();
             return true;
         }
         Offered change = Change.logged(this, new Offered(nodes, new Object[] {e}), log);
-        nodes.add(e, false, change);
+        nodes.add(e, /* first= */ false, change);
         return true;
     }
 
@@ -178,10 +180,10 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         for (Object each : added) {
             Objects.requireNonNull(each);
         }
-        elements.given(added);
+        elements.noteAdded(added);
         UndoLog log = UndoLog.current();
         if (log == null) {
-            boolean any = nodes.addAll(added, null);
+            boolean any = nodes.addAll(added, /* change= */ null);
             reportWrite();
             return any;
         }
@@ -193,10 +195,10 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public @Nullable E poll() {
-        elements.<@Nullable E>out(deque.peekFirst());
+        elements.<@Nullable E>trackReturned(deque.peekFirst());
         UndoLog log = UndoLog.current();
         if (log == null) {
-            E polled = nodes.poll(null);
+            E polled = nodes.poll(/* change= */ null);
             if (polled != null) {
                 reportWrite();
             }
@@ -259,7 +261,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     /** Notifies the keeper after a change outside a scope. */
     private void reportWrite() {
-        if (mark < 0) {
+        if (mark < 0) { // A negative mark means watched.
             Keeper.written(this);
         }
     }
@@ -284,7 +286,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new ConcurrentLinkedQueue<>(this);

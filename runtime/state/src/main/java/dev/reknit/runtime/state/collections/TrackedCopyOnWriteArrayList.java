@@ -39,12 +39,13 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     transient @Nullable TrackedCopyOnWriteArraySet<E> set;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private transient Elements elements = new Elements(this);
 
     /** Creates an empty list. */
@@ -53,20 +54,20 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     /** Creates a list of the elements of a collection. */
     public TrackedCopyOnWriteArrayList(Collection<? extends E> c) {
         super(c);
-        elements.given(super.toArray());
+        elements.noteAdded(super.toArray());
     }
 
     /** Creates a list of the elements of an array. */
     public TrackedCopyOnWriteArrayList(E[] toCopyIn) {
         super(toCopyIn);
-        elements.given(super.toArray());
+        elements.noteAdded(super.toArray());
     }
 
     // ---- reading
 
     @Override
     public E get(int index) {
-        return elements.out(super.get(index));
+        return elements.trackReturned(super.get(index));
     }
 
     /** Returns the first element. Overrides a method of the superclass since Java 21. */
@@ -92,12 +93,12 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public void forEach(Consumer<? super E> action) {
         Objects.requireNonNull(action);
-        super.forEach(element -> action.accept(elements.out(element)));
+        super.forEach(element -> action.accept(elements.trackReturned(element)));
     }
 
     @Override
     public @Nullable Object[] toArray() {
-        return elements.allOut(super.toArray());
+        return elements.trackAllReturned(super.toArray());
     }
 
     @Override
@@ -106,9 +107,10 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         return super.toArray(a);
     }
 
+    /** Copies or reports all untracked elements, before application code gets access to them. */
     private void allOut() {
-        if (elements.anyCopied()) {
-            elements.allOut(super.toArray());
+        if (elements.mayHoldUntracked()) {
+            elements.trackAllReturned(super.toArray());
         }
     }
 
@@ -146,7 +148,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public E set(int index, E element) {
         allOut();
-        elements.given(element);
+        elements.noteAdded(element);
         UndoLog log = UndoLog.current();
         if (log == null) {
             E old = super.set(index, element);
@@ -164,7 +166,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public boolean add(E element) {
-        elements.given(element);
+        elements.noteAdded(element);
         Splice change = insertion(size(), element);
         super.add(element);
         return done(change);
@@ -172,7 +174,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public void add(int index, E element) {
-        elements.given(element);
+        elements.noteAdded(element);
         Splice change = insertion(index, element);
         super.add(index, element);
         done(change);
@@ -180,11 +182,12 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public boolean addIfAbsent(E element) {
-        elements.given(element);
+        elements.noteAdded(element);
         Splice change = insertion(size(), element);
         return super.addIfAbsent(element) && done(change);
     }
 
+    /** Logs an insertion that is about to be made; returns null outside a scope. */
     private @Nullable Splice insertion(int index, @Nullable Object... added) {
         UndoLog log = UndoLog.current();
         return log == null
@@ -192,6 +195,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
                 : Change.logged(owner(), new Splice(this, index, List.of(), Arrays.asList(added)), log);
     }
 
+    /** Completes a logged change, or notifies the keeper if there is none. Always returns true. */
     private boolean done(@Nullable Change change) {
         if (change != null) {
             change.done = true;
@@ -221,7 +225,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public boolean remove(@Nullable Object o) {
         boolean[] found = {false};
-        return removing(each -> !found[0] && (found[0] = Objects.equals(o, each)));
+        return removing(each -> !found[0] && (found[0] = Objects.equals(o, each))); // Only the first match.
     }
 
     // ---- changes of several elements
@@ -229,7 +233,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public boolean addAll(Collection<? extends E> c) {
         @Nullable Object[] added = c.toArray();
-        elements.given(added);
+        elements.noteAdded(added);
         Splice change = insertion(size(), added);
         return super.addAll(new HandedArray<E>(added)) && done(change);
     }
@@ -237,7 +241,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public boolean addAll(int index, Collection<? extends E> c) {
         @Nullable Object[] added = c.toArray();
-        elements.given(added);
+        elements.noteAdded(added);
         Splice change = insertion(index, added);
         return super.addAll(index, new HandedArray<E>(added)) && done(change);
     }
@@ -245,7 +249,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public int addAllAbsent(Collection<? extends E> c) {
         @Nullable Object[] offered = c.toArray();
-        elements.given(offered);
+        elements.noteAdded(offered);
         if (UndoLog.current() == null) {
             int added = super.addAllAbsent(new HandedArray<E>(offered));
             if (added > 0) {
@@ -330,7 +334,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     }
 
     E given(E element) {
-        elements.given(element);
+        elements.noteAdded(element);
         return element;
     }
 
@@ -358,7 +362,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     /** Notifies the keeper after a change outside a scope. */
     void reportWrite() {
-        if (mark < 0) {
+        if (mark < 0) { // A negative mark means watched.
             Keeper.written(this);
         }
     }
@@ -391,7 +395,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new CopyOnWriteArrayList<>(this);

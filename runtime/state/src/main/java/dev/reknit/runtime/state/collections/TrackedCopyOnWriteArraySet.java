@@ -28,7 +28,7 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -37,7 +37,7 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     private final transient TrackedCopyOnWriteArrayList<E> list = new TrackedCopyOnWriteArrayList<>();
 
     {
-        list.set = this;
+        list.set = this; // The list's undo entries then name this set as the changed collection.
     }
 
     /** Creates an empty set. */
@@ -151,14 +151,14 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     }
 
     private boolean reportWrite(boolean changed) {
-        if (changed && mark < 0 && UndoLog.current() == null) {
+        if (changed && mark < 0 && UndoLog.current() == null) { // A negative mark means watched.
             Keeper.written(this);
         }
         return changed;
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new CopyOnWriteArraySet<>(list);

@@ -13,8 +13,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sublist of a {@link TrackedCopyOnWriteArrayList}. It delegates to the JDK's sublist, which throws if the list was
- * changed by other means. So the sublist's contents before and after an operation describe the whole change.
+ * A sublist of a {@link TrackedCopyOnWriteArrayList}. It delegates to the JDK's sublist ({@code under}), which throws
+ * if the list was changed by other means. So the sublist's contents before and after an operation describe the whole
+ * change.
  */
 final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubListView<E> {
     private final TrackedCopyOnWriteArrayList<E> list;
@@ -71,45 +72,46 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubLis
 
     @Override
     public void clear() {
-        changing(() -> done(under::clear));
+        runLogged(() -> runAndReturnTrue(under::clear));
     }
 
     @Override
     public boolean removeAll(Collection<?> c) {
         Objects.requireNonNull(c);
-        return changing(() -> under.removeAll(c));
+        return runLogged(() -> under.removeAll(c));
     }
 
     @Override
     public boolean retainAll(Collection<?> c) {
         Objects.requireNonNull(c);
-        return changing(() -> under.retainAll(c));
+        return runLogged(() -> under.retainAll(c));
     }
 
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
         Objects.requireNonNull(filter);
-        return changing(() -> under.removeIf(filter));
+        return runLogged(() -> under.removeIf(filter));
     }
 
     @Override
     public void replaceAll(UnaryOperator<E> operator) {
         Objects.requireNonNull(operator);
-        changing(() -> done(() -> under.replaceAll(element -> list.given(operator.apply(element)))));
+        // given() notes whether the new element is untracked.
+        runLogged(() -> runAndReturnTrue(() -> under.replaceAll(element -> list.given(operator.apply(element)))));
     }
 
     @Override
     public void sort(@Nullable Comparator<? super E> c) {
-        changing(() -> done(() -> under.sort(c)));
+        runLogged(() -> runAndReturnTrue(() -> under.sort(c)));
     }
 
-    private static boolean done(Runnable change) {
+    private static boolean runAndReturnTrue(Runnable change) {
         change.run();
         return true;
     }
 
-    private boolean changing(BooleanSupplier change) {
-        allOut();
+    private boolean runLogged(BooleanSupplier change) {
+        trackAllReturned();
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean changed = change.getAsBoolean();
@@ -122,7 +124,7 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubLis
         Splice splice = Change.logged(list, new Splice(list, offset, before, new ArrayList<>()), log);
         boolean result = change.getAsBoolean();
         splice.after.addAll(Arrays.asList(under.toArray()));
-        splice.done = true;
+        splice.done = true; // A rollback undoes only completed changes.
         return result;
     }
 }

@@ -3,7 +3,10 @@ package dev.reknit.runtime.state.collections;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a JDK map entry, and logs its old value before a new one is set. */
+/**
+ * Wraps a JDK map entry, and logs its old value before a new one is set. The map's {@link MapContents} does that, and
+ * also copies a returned key or value that cannot log its own changes.
+ */
 final class TrackedEntry<K extends @Nullable Object, V extends @Nullable Object> implements Map.Entry<K, V> {
     private final MapContents<K, V> map;
     private final Map.Entry<K, V> entry;
@@ -15,12 +18,12 @@ final class TrackedEntry<K extends @Nullable Object, V extends @Nullable Object>
 
     @Override
     public K getKey() {
-        return map.out(entry.getKey());
+        return map.trackReturned(entry.getKey());
     }
 
     @Override
     public V getValue() {
-        return map.out(entry.getValue());
+        return map.trackReturned(entry.getValue());
     }
 
     @Override

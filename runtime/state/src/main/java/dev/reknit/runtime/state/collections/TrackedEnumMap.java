@@ -27,12 +27,13 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
     private transient Log entries = new Log();
 
     /** As {@link EnumMap#EnumMap(Class)}. */
@@ -55,7 +56,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     @Override
     public @Nullable V get(@Nullable Object key) {
         V value = super.get(key);
-        return value == null ? null : entries.out(value);
+        return value == null ? null : entries.trackReturned(value);
     }
 
     @Override
@@ -97,7 +98,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
             entries.saveAll(log);
         }
         super.clear();
-        entries.reportAll(log);
+        entries.reportBulkWrite(log);
     }
 
     @Override
@@ -124,7 +125,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new EnumMap<>(this);
@@ -143,13 +144,13 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
         @Override
         public @Nullable Object[] toArray() {
-            map.reachValues();
+            map.trackReturnedValues();
             return entries.toArray();
         }
 
         @Override
         public <T extends @Nullable Object> T[] toArray(T[] array) {
-            map.reachValues();
+            map.trackReturnedValues();
             return entries.toArray(array);
         }
     }
@@ -175,7 +176,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         }
 
         @Override
-        Marked owner() {
+        Marked collection() {
             return TrackedEnumMap.this;
         }
 
@@ -202,7 +203,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
         @Override
         @Nullable
-        Object stored(@Nullable Object key) {
+        Object storedKey(@Nullable Object key) {
             return key;
         }
 
@@ -229,7 +230,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
          */
         @Override
         void saveDetached(Map.Entry<K, V> entry, UndoLog log) {
-            copy(log);
+            copyWholeMap(log);
         }
     }
 }

@@ -33,12 +33,13 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
     private transient Log entries;
 
     /** As {@link HashMap#HashMap()}. */
@@ -61,7 +62,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     /** As {@link HashMap#HashMap(Map)}. */
     public TrackedHashMap(Map<? extends K, ? extends V> from) {
         entries = new Log();
-        entries.expect(from.size());
+        entries.notePutAll(from.size());
         super.putAll(new PutAllSource<>(entries, from));
     }
 
@@ -70,17 +71,17 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V get(@Nullable Object key) {
         V value = super.get(key);
-        return value == null ? null : entries.out(value);
+        return value == null ? null : entries.trackReturned(value);
     }
 
     @Override
     public V getOrDefault(@Nullable Object key, V otherwise) {
-        return entries.out(super.getOrDefault(key, otherwise));
+        return entries.trackReturned(super.getOrDefault(key, otherwise));
     }
 
     @Override
     public void forEach(BiConsumer<? super K, ? super V> action) {
-        entries.reachAll();
+        entries.trackReturnedEntries();
         super.forEach(action);
     }
 
@@ -88,7 +89,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V put(K key, V value) {
-        entries.note(key, value);
+        entries.noteEntry(key, value);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
@@ -103,19 +104,19 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public void putAll(Map<? extends K, ? extends V> from) {
         UndoLog log = UndoLog.current();
         int before = size();
-        entries.expect(from.size());
+        entries.notePutAll(from.size());
         super.putAll(PutAllSource.logged(entries, from, log));
         if (size() > before) {
-            entries.added(size());
+            entries.noteInsertion(size());
         }
         if (entries.mayHaveGrown(before, size())) {
-            entries.reportAll(log);
+            entries.reportBulkWrite(log);
         }
     }
 
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
-        entries.note(key, value);
+        entries.noteEntry(key, value);
         UndoLog log = UndoLog.current();
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log);
@@ -125,7 +126,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (present == null) {
             entries.reportAdded(key, before, size(), log);
         }
-        return entries.out(present);
+        return entries.trackReturned(present);
     }
 
     @Override
@@ -158,7 +159,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             entries.saveAll(log);
         }
         super.clear();
-        entries.reportAll(log);
+        entries.reportBulkWrite(log);
     }
 
     @Override
@@ -195,7 +196,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         Objects.requireNonNull(mapping);
         V present = super.get(key);
         if (present != null) {
-            return entries.out(present);
+            return entries.trackReturned(present);
         }
         entries.noteKey(key);
         UndoLog log = UndoLog.current();
@@ -207,7 +208,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         growAfter(key, before);
         entries.reportAdded(key, before, size(), log);
         entries.noteValue(key, value);
-        return entries.out(value);
+        return entries.trackReturned(value);
     }
 
     @Override
@@ -253,8 +254,8 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
      * Performs a resize that the JDK would defer to the next change, so that the table matches one loaded from a store.
      */
     private void growAfter(K key, int before) {
-        if (entries.isToGrow(before, size())) {
-            V unused = super.compute(key, (same, value) -> value);
+        if (entries.isResizePending(before, size())) {
+            V unused = super.compute(key, (same, value) -> value); // Keeps the value, but resizes first.
         }
     }
 
@@ -266,7 +267,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
             BiFunction<? super T, ? super V, ? extends @Nullable V> remapping, K key, UndoLog log) {
         Objects.requireNonNull(remapping);
         return (first, second) -> {
-            entries.reachValue(key, log);
+            entries.copyValueIfUntracked(key, log);
             V value = remapping.apply(first, second);
             if (value == null) {
                 entries.saveEntry(key, log);
@@ -280,7 +281,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         Objects.requireNonNull(function);
-        entries.reachAll();
+        entries.trackReturnedEntries();
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveAll(log);
@@ -292,7 +293,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
                 return replaced;
             });
         } finally {
-            entries.reportAll(log); // The function may have thrown half-way.
+            entries.reportBulkWrite(log); // The function may have thrown half-way.
         }
     }
 
@@ -325,7 +326,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new HashMap<>(this);
@@ -341,7 +342,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
      */
     @SuppressWarnings("NullAway") // The placeholder entry is removed before any caller sees it.
     void growFor(int many) {
-        entries.expect(many);
+        entries.notePutAll(many);
         super.putAll(new AbstractMap<>() {
             @Override
             public int size() {
@@ -353,9 +354,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
                 return Set.of();
             }
         });
-        super.put(null, null);
+        super.put(null, null); // Allocates the table.
         super.remove(null);
-        entries.added(many);
+        entries.noteInsertion(many);
     }
 
     // ---- the mark
@@ -373,7 +374,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     /** The log, with access to the unlogged operations of {@link HashMap}. */
     private final class Log extends HashTableLog<K, V> {
         /** A sentinel value that no map contains. */
-        private static final Object MARK = new Object();
+        private static final Object SENTINEL = new Object();
 
         Log() {}
 
@@ -386,7 +387,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         }
 
         @Override
-        Marked owner() {
+        Marked collection() {
             return TrackedHashMap.this;
         }
 
@@ -436,9 +437,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         @SuppressWarnings("unchecked") // No caller ever sees the sentinel as a V.
         boolean isAttached(Map.Entry<K, V> entry) {
             V value = entry.getValue();
-            entry.setValue((V) MARK);
+            entry.setValue((V) SENTINEL);
             try {
-                return get(entry.getKey()) == MARK;
+                return get(entry.getKey()) == SENTINEL;
             } finally {
                 entry.setValue(value);
             }

@@ -24,12 +24,13 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
     private transient Log entries;
 
     /** As {@link HashSet#HashSet()}. */
@@ -51,7 +52,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     /** As {@link HashSet#HashSet(Collection)}. */
     public TrackedHashSet(Collection<? extends E> from) {
-        this(Math.max((int) (from.size() / .75f) + 1, 16));
+        this(Math.max((int) (from.size() / .75f) + 1, 16)); // The capacity that HashSet chooses in Java 17.
         for (E each : from) {
             entries.noteKey(each);
             super.add(each);
@@ -94,7 +95,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
             entries.saveAll(log);
         }
         super.clear();
-        entries.reportAll(log);
+        entries.reportBulkWrite(log);
     }
 
     @Override
@@ -104,19 +105,19 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public Spliterator<E> spliterator() {
-        entries.reachKeys();
-        return new ShownSpliterator<>(super.spliterator(), entries::out);
+        entries.trackReturnedKeys();
+        return new ShownSpliterator<>(super.spliterator(), entries::trackReturned);
     }
 
     @Override
     public @Nullable Object[] toArray() {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         return super.toArray();
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] array) {
-        entries.reachKeys();
+        entries.trackReturnedKeys();
         return super.toArray(array);
     }
 
@@ -130,7 +131,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new HashSet<>(this);
@@ -147,7 +148,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
             super.add((E) Integer.valueOf(i));
         }
         super.clear();
-        entries.added(many);
+        entries.noteInsertion(many);
     }
 
     // ---- the mark
@@ -175,7 +176,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         }
 
         @Override
-        Marked owner() {
+        Marked collection() {
             return TrackedHashSet.this;
         }
 

@@ -23,20 +23,20 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
     private TrackedIterator(MapContents<?, ?> map, Iterator<S> real) {
         this.map = map;
         this.real = real;
-        map.iterating();
+        map.reportIfOrderUnsteady(); // A call that recovery replays might see another order.
     }
 
     /** Returns an iterator over the keys. */
     static <K extends @Nullable Object> Iterator<K> keys(MapContents<K, ?> map, Iterator<K> real) {
         return new TrackedIterator<>(map, real) {
             @Override
-            K shown(K next) {
-                return map.out(next);
+            K toTracked(K next) {
+                return map.trackReturned(next);
             }
 
             @Override
             @Nullable
-            Object key(@Nullable K last) {
+            Object keyOf(@Nullable K last) {
                 return last;
             }
         };
@@ -47,8 +47,8 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
             MapContents<K, V> map, Iterator<Map.Entry<K, V>> real) {
         return new OverEntries<K, V, V>(map, real) {
             @Override
-            V shown(Map.Entry<K, V> next) {
-                return map.out(next.getValue());
+            V toTracked(Map.Entry<K, V> next) {
+                return map.trackReturned(next.getValue());
             }
         };
     }
@@ -58,15 +58,15 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
             MapContents<K, V> map, Iterator<Map.Entry<K, V>> real) {
         return new OverEntries<K, V, Map.Entry<K, V>>(map, real) {
             @Override
-            Map.Entry<K, V> shown(Map.Entry<K, V> next) {
+            Map.Entry<K, V> toTracked(Map.Entry<K, V> next) {
                 return new TrackedEntry<>(map, next);
             }
         };
     }
 
-    abstract T shown(S next);
+    abstract T toTracked(S next);
 
-    abstract @Nullable Object key(@Nullable S last);
+    abstract @Nullable Object keyOf(@Nullable S last);
 
     @Override
     public boolean hasNext() {
@@ -78,7 +78,7 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
         S next = real.next();
         last = next;
         removable = true;
-        return shown(next);
+        return toTracked(next);
     }
 
     @Override
@@ -86,7 +86,7 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
         if (!removable) {
             throw new IllegalStateException();
         }
-        map.remove(key(last), real);
+        map.remove(keyOf(last), real);
         removable = false;
         last = null;
     }
@@ -100,7 +100,7 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
 
         @Override
         @Nullable
-        Object key(Map.@Nullable Entry<K, V> last) {
+        Object keyOf(Map.@Nullable Entry<K, V> last) {
             return last == null ? null : last.getKey();
         }
     }

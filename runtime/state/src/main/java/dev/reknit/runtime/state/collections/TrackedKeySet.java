@@ -85,7 +85,7 @@ public final class TrackedKeySet<E> extends AbstractSet<E> implements Serializab
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         Set<E> plain = ConcurrentHashMap.newKeySet(size());

@@ -31,7 +31,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -44,17 +44,17 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
 
     /** Creates an empty map in order of insertion. */
     public TrackedLinkedHashMap() {
-        this(new HashMap<>(), false);
+        this(new HashMap<>(), /* byAccess= */ false);
     }
 
     /** Creates an empty map in insertion order, with an initial capacity as in {@link HashMap}. */
     public TrackedLinkedHashMap(int capacity) {
-        this(new HashMap<>(capacity), false);
+        this(new HashMap<>(capacity), /* byAccess= */ false);
     }
 
     /** Creates an empty map in insertion order, with an initial capacity and a load factor as in {@link HashMap}. */
     public TrackedLinkedHashMap(int capacity, float loadFactor) {
-        this(new HashMap<>(capacity, loadFactor), false);
+        this(new HashMap<>(capacity, loadFactor), /* byAccess= */ false);
     }
 
     /** Creates an empty map, in order of access if {@code byAccess}. */
@@ -73,7 +73,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     TrackedLinkedHashMap(TrackedLinkedHashMap<K, V> from, LinkedHashTable<K, V> chain) {
         this.chain = chain;
         this.byAccess = from.byAccess;
-        chain.owner(this);
+        chain.transferTo(this);
     }
 
     private TrackedLinkedHashMap(HashMap<K, Link<K, V>> table, boolean byAccess) {
@@ -122,12 +122,12 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
 
     private V accessed(Link<K, V> link) {
         touched(link);
-        return chain.out(link.value);
+        return chain.trackReturned(link.value);
     }
 
     private void touched(Link<K, V> link) {
         if (byAccess) {
-            chain.move(link, null);
+            chain.move(link, /* successor= */ null);
         }
     }
 
@@ -143,17 +143,18 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     public @Nullable V put(K key, V value) {
         Link<K, V> link = chain.find(key);
         if (link == null) {
-            chain.insert(key, value, null);
+            chain.insert(key, value, /* successor= */ null);
             return null;
         }
         return replaced(link, value);
     }
 
+    /** Replaces an entry's value, which counts as an access, and returns the old value. */
     private V replaced(Link<K, V> link, V value) {
         V old = link.value;
         chain.set(link, value);
         touched(link);
-        return chain.out(old);
+        return chain.trackReturned(old);
     }
 
     @Override
@@ -179,7 +180,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
             return null;
         }
         chain.remove(link);
-        return chain.out(link.value);
+        return chain.trackReturned(link.value);
     }
 
     @Override
@@ -226,9 +227,9 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         if (link != null && link.value != null) {
             return accessed(link);
         }
-        int before = chain.changes();
+        int before = chain.modCount();
         V value = function.apply(key);
-        chain.unchangedSince(before);
+        chain.checkUnchangedSince(before);
         return value == null ? null : stored(key, link, value);
     }
 
@@ -259,9 +260,9 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
             K key,
             @Nullable Link<K, V> link,
             BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
-        int before = chain.changes();
+        int before = chain.modCount();
         V value = function.apply(key, link == null ? null : link.getValue());
-        chain.unchangedSince(before);
+        chain.checkUnchangedSince(before);
         if (value != null) {
             return stored(key, link, value);
         }
@@ -271,13 +272,14 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         return null;
     }
 
+    /** Stores a value in the given entry, or in a new one if that is null, and returns the value. */
     private V stored(K key, @Nullable Link<K, V> link, V value) {
         if (link == null) {
-            chain.insert(key, value, null);
+            chain.insert(key, value, /* successor= */ null);
         } else {
             replaced(link, value);
         }
-        return chain.out(value);
+        return chain.trackReturned(value);
     }
 
     // ---- methods of SequencedMap, which Java 17 does not have
@@ -289,7 +291,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
 
     /** Puts an entry, and moves it to the end. */
     public @Nullable V putLast(K key, V value) {
-        return putBefore(key, value, null);
+        return putBefore(key, value, /* successor= */ null);
     }
 
     private @Nullable V putBefore(K key, V value, @Nullable Link<K, V> successor) {
@@ -301,7 +303,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         V old = link.value;
         chain.set(link, value);
         chain.move(link, successor);
-        return chain.out(old);
+        return chain.trackReturned(old);
     }
 
     /** A copy of the first entry; null if there is none. */
@@ -352,17 +354,17 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
 
     @Override
     public Set<K> keySet() {
-        return new ChainKeys<>(chain, false);
+        return new ChainKeys<>(chain, /* backwards= */ false);
     }
 
     @Override
     public Collection<V> values() {
-        return new ChainValues<>(this, false);
+        return new ChainValues<>(this, /* backwards= */ false);
     }
 
     @Override
     public Set<Map.Entry<K, V>> entrySet() {
-        return new ChainEntries<>(chain, false);
+        return new ChainEntries<>(chain, /* backwards= */ false);
     }
 
     /** Returns a shallow copy of this map, which is also tracked. */
@@ -375,7 +377,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
 
     /** Serializes a plain {@link LinkedHashMap} instead. */
     final Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         LinkedHashMap<K, V> plain = new LinkedHashMap<>(16, 0.75f, byAccess);

@@ -26,7 +26,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -52,14 +52,14 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
     /** Creates a set of the same elements, in the order of their iteration. */
     @SuppressWarnings("this-escape")
     public TrackedLinkedHashSet(Collection<? extends E> elements) {
-        this(new HashMap<>(Math.max(2 * elements.size(), 11)));
+        this(new HashMap<>(Math.max(2 * elements.size(), 11))); // As LinkedHashSet does in Java 17.
         addAll(elements);
     }
 
     /** Creates a set that takes over the contents of an unpublished one. */
     TrackedLinkedHashSet(LinkedHashTable<E, Boolean> chain) {
         this.chain = chain;
-        chain.owner(this);
+        chain.transferTo(this);
     }
 
     private TrackedLinkedHashSet(HashMap<E, Link<E, Boolean>> table) {
@@ -85,17 +85,17 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
 
     @Override
     public Object[] toArray() {
-        return new ChainKeys<>(chain, false).toArray();
+        return new ChainKeys<>(chain, /* backwards= */ false).toArray();
     }
 
     @Override
     public <T> T[] toArray(T[] array) {
-        return new ChainKeys<>(chain, false).toArray(array);
+        return new ChainKeys<>(chain, /* backwards= */ false).toArray(array);
     }
 
     @Override
     public Iterator<E> iterator() {
-        return chain.iterator(Link::getKey, false);
+        return chain.iterator(Link::getKey, /* backwards= */ false);
     }
 
     // ---- changes
@@ -104,7 +104,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
     public boolean add(E element) {
         boolean added = chain.find(element) == null;
         if (added) {
-            chain.insert(element, true, null);
+            chain.insert(element, /* value= */ true, /* successor= */ null);
         }
         return added;
     }
@@ -128,13 +128,13 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
 
     /** Adds an element, and moves it to the end. */
     public void addLast(E element) {
-        addBefore(element, null);
+        addBefore(element, /* successor= */ null);
     }
 
     private void addBefore(E element, @Nullable Link<E, Boolean> successor) {
         Link<E, Boolean> link = chain.find(element);
         if (link == null) {
-            chain.insert(element, true, successor);
+            chain.insert(element, /* value= */ true, successor);
         } else {
             chain.move(link, successor);
         }
@@ -210,7 +210,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
 
     /** Serializes a plain {@link LinkedHashSet} instead. */
     final Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         LinkedHashSet<E> plain = new LinkedHashSet<>(Math.max(2 * size(), 11));

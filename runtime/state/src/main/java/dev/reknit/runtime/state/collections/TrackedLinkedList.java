@@ -30,13 +30,15 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private final transient Elements elements = new Elements(this);
+
     private final transient LinkedNodes<E> nodes = new LinkedNodes<>(this);
 
     /** Creates an empty list. */
@@ -56,13 +58,13 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public E get(int index) {
-        return elements.out(nodes.at(Objects.checkIndex(index, size())).item);
+        return elements.trackReturned(nodes.at(Objects.checkIndex(index, size())).item);
     }
 
     @Override
     public E set(int index, E element) {
         LinkedNodes.Node<E> node = nodes.at(Objects.checkIndex(index, size()));
-        E old = elements.out(node.item);
+        E old = elements.trackReturned(node.item);
         replace(node, element);
         return old;
     }
@@ -76,7 +78,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     public boolean addAll(int index, Collection<? extends E> c) {
         checkPosition(index);
         @Nullable Object[] added = c.toArray();
-        elements.given(added);
+        elements.noteAdded(added);
         return nodes.insert(nodes.at(index), added);
     }
 
@@ -155,8 +157,8 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public void clear() {
-        if (elements.anyCopied()) {
-            elements.allOut(nodes.into(new @Nullable Object[size()]));
+        if (elements.mayHoldUntracked()) {
+            elements.trackAllReturned(nodes.copyInto(new @Nullable Object[size()]));
         }
         nodes.clear();
     }
@@ -165,12 +167,12 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public E getFirst() {
-        return elements.out(present(nodes.first()).item);
+        return elements.trackReturned(present(nodes.first()).item);
     }
 
     @Override
     public E getLast() {
-        return elements.out(present(nodes.last()).item);
+        return elements.trackReturned(present(nodes.last()).item);
     }
 
     @Override
@@ -185,12 +187,12 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public @Nullable E peekFirst() {
-        return elements.<@Nullable E>out(nodes.first().item);
+        return elements.<@Nullable E>trackReturned(nodes.first().item); // The sentinel's null if the list is empty.
     }
 
     @Override
     public @Nullable E peekLast() {
-        return elements.<@Nullable E>out(nodes.last().item);
+        return elements.<@Nullable E>trackReturned(nodes.last().item);
     }
 
     @Override
@@ -275,17 +277,17 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     // ---- changes
 
     void replace(LinkedNodes.Node<E> node, E element) {
-        elements.given(element);
+        elements.noteAdded(element);
         nodes.set(node, element);
     }
 
     void insert(LinkedNodes.Node<E> before, E element) {
-        elements.given(element);
+        elements.noteAdded(element);
         nodes.insert(before, new @Nullable Object[] {element});
     }
 
     private E take(LinkedNodes.Node<E> node) {
-        E taken = elements.out(node.item);
+        E taken = elements.trackReturned(node.item);
         nodes.remove(node);
         return taken;
     }
@@ -337,7 +339,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public @Nullable Object[] toArray() {
-        return elements.allOut(nodes.into(new @Nullable Object[size()]));
+        return elements.trackAllReturned(nodes.copyInto(new @Nullable Object[size()]));
     }
 
     @Override
@@ -345,7 +347,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     public <T extends @Nullable Object> T[] toArray(T[] a) {
         int size = size();
         T[] to = a.length < size ? Arrays.copyOf(a, size) : a;
-        elements.allOut(nodes.into(to));
+        elements.trackAllReturned(nodes.copyInto(to));
         if (to.length > size) {
             to[size] = (T) null;
         }
@@ -354,7 +356,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     /** Notifies the keeper of a change outside a scope. */
     void reportWrite(@Nullable UndoLog log) {
-        if (log == null && mark < 0) {
+        if (log == null && mark < 0) { // A negative mark means watched.
             Keeper.written(this);
         }
     }
@@ -379,7 +381,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new LinkedList<>(this);

@@ -38,15 +38,17 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
-    private static final int FIRST = 11;
+    private static final int FIRST = 11; // The default initial capacity of PriorityQueue.
 
+    /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private final transient Elements elements = new Elements(this);
+
     private final transient LoggedHeap<E> heap;
 
     /** The placeholder in the superclass's heap. */
@@ -87,6 +89,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         this(new Filled<>(new PriorityQueue<E>(c)));
     }
 
+    /** A JDK queue that has put the elements in heap order. The wrapper selects the private constructor. */
     private record Filled<E>(PriorityQueue<E> queue) {}
 
     private TrackedPriorityQueue(Filled<E> from) {
@@ -98,10 +101,10 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     @SuppressWarnings("unchecked")
     private TrackedPriorityQueue(@Nullable Comparator<? super E> comparator, @Nullable Object[] array, int size) {
-        super(1, (one, other) -> 0);
+        super(1, (one, other) -> 0); // Accepts the placeholder, which is not comparable.
         heap = new LoggedHeap<>(this, comparator, array, size);
-        for (int i = 0; i < size && !elements.anyCopied(); i++) {
-            elements.given(array[i]);
+        for (int i = 0; i < size && !elements.mayHoldUntracked(); i++) {
+            elements.noteAdded(array[i]);
         }
         super.offer((E) new SpliteratorOfTrackedPriorityQueueIsFinalUseStream());
     }
@@ -128,7 +131,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     @Override
     public @Nullable E peek() {
-        return heap.size() == 0 ? null : elements.out(heap.get(0));
+        return heap.size() == 0 ? null : elements.trackReturned(heap.get(0));
     }
 
     @Override
@@ -138,7 +141,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     @Override
     public @Nullable Object[] toArray() {
-        return elements.allOut(heap.toArray());
+        return elements.trackAllReturned(heap.toArray());
     }
 
     @Override
@@ -197,7 +200,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     @Override
     public boolean offer(E e) {
         Objects.requireNonNull(e);
-        elements.given(e);
+        elements.noteAdded(e);
         heap.offer(e);
         return true;
     }
@@ -207,7 +210,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         if (heap.size() == 0) {
             return null;
         }
-        E first = elements.out(heap.get(0));
+        E first = elements.trackReturned(heap.get(0));
         heap.poll();
         return first;
     }
@@ -216,7 +219,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     public boolean remove(@Nullable Object o) {
         int index = heap.indexOf(o);
         if (index >= 0) {
-            elements.out(heap.get(index));
+            elements.trackReturned(heap.get(index));
             heap.removeAt(index);
         }
         return index >= 0;
@@ -247,9 +250,10 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         return removeIf(element -> !c.contains(element));
     }
 
+    /** Copies or reports all untracked elements, before application code gets access to them. */
     private void allOut() {
-        if (elements.anyCopied()) {
-            elements.allOut(heap.toArray());
+        if (elements.mayHoldUntracked()) {
+            elements.trackAllReturned(heap.toArray());
         }
     }
 
@@ -270,7 +274,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     }
 
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         PriorityQueue<E> plain = new PriorityQueue<>(Math.max(1, size()), comparator());
@@ -286,7 +290,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         private int last = -1;
         private @Nullable ArrayDeque<E> moved;
         private @Nullable E lastMoved;
-        private int expected = heap.changes();
+        private int expected = heap.modCount();
 
         @Override
         public boolean hasNext() {
@@ -295,17 +299,17 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
         @Override
         public E next() {
-            check();
+            checkForComodification();
             if (next < heap.size()) {
                 last = next++;
-                return elements.out(heap.get(last));
+                return elements.trackReturned(heap.get(last));
             }
             if (moved != null) {
                 last = -1;
                 E element = moved.poll();
                 lastMoved = element;
                 if (element != null) {
-                    return elements.out(element);
+                    return elements.trackReturned(element);
                 }
             }
             throw new NoSuchElementException();
@@ -313,21 +317,21 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
         @Override
         public void remove() {
-            check();
+            checkForComodification();
             if (last >= 0) {
                 removeAt(last);
                 last = -1;
             } else if (lastMoved != null) {
-                heap.removeSame(lastMoved);
+                heap.removeIdentical(lastMoved);
                 lastMoved = null;
             } else {
                 throw new IllegalStateException();
             }
-            expected = heap.changes();
+            expected = heap.modCount();
         }
 
         private void removeAt(int index) {
-            E element = heap.removeAt(index);
+            E element = heap.removeAt(index); // An unvisited element that has moved before the cursor, or null.
             if (element == null) {
                 next--;
             } else {
@@ -338,8 +342,8 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
             }
         }
 
-        private void check() {
-            if (expected != heap.changes()) {
+        private void checkForComodification() {
+            if (expected != heap.modCount()) {
                 throw new ConcurrentModificationException();
             }
         }

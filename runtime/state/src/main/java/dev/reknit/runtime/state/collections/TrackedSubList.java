@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sublist of a {@link TrackedArrayList}. It delegates to the JDK's sublist, which adds and removes through the list's
- * own, logging methods. Operations that write to the list's array directly are logged here.
+ * A sublist of a {@link TrackedArrayList}. It delegates to the JDK's sublist ({@code under}), which adds and removes
+ * through the list's own, logging methods. Operations that write to the list's array directly are logged here.
  */
 final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     private final TrackedArrayList<E> list;
@@ -53,10 +53,10 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     @Override
     public E set(int index, E element) {
-        list.elements().out(under.get(index));
+        list.elements().trackReturned(under.get(index));
         UndoLog log = list.saveElement(offset + index);
-        E old = under.set(index, list.given(element));
-        list.reportWrite(log, offset + index, 1, 1);
+        E old = under.set(index, list.given(element)); // given() notes whether the new element is untracked.
+        list.reportWrite(log, offset + index, /* removed= */ 1, /* added= */ 1);
         return old;
     }
 
@@ -110,7 +110,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
         int[] index = {offset};
         try {
             under.replaceAll(element -> {
-                E replacement = operator.apply(list.elements().out(element));
+                E replacement = operator.apply(list.elements().trackReturned(element));
                 list.saveElement(index[0]++);
                 return list.given(replacement);
             });
@@ -120,7 +120,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
     }
 
     private @Nullable UndoLog save() {
-        allOut();
+        trackAllReturned();
         return list.saveRange(offset, offset + under.size());
     }
 }

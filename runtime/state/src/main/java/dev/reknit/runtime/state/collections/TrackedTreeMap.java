@@ -38,12 +38,13 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
     }
 
+    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
     final transient OrderedContents<K> contents = TreeMapUndo.contents(this);
 
     /** Creates an empty map in natural order. */
@@ -66,14 +67,15 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         super(map);
         ordered();
         for (Map.Entry<K, V> each : super.entrySet()) {
-            contents.putting(each.getKey(), null);
-            contents.value(each.getKey(), each.getValue());
+            contents.saveBeforePut(each.getKey(), /* log= */ null);
+            contents.noteValue(each.getKey(), each.getValue());
         }
     }
 
+    /** Makes scopes copy the whole map if the comparator is mutable. */
     private void ordered() {
         if (!CopyRules.isStable(comparator())) {
-            contents.unstable();
+            contents.noteUnstableOrder();
         }
     }
 
@@ -98,24 +100,24 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public @Nullable V put(K key, V value) {
-        contents.value(key, value);
+        contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
-        contents.putting(key, log);
+        contents.saveBeforePut(key, log);
         V old = super.put(key, value);
         contents.reportWrite(key, log);
-        return contents.out(old);
+        return contents.trackReturned(old);
     }
 
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
-        contents.value(key, value);
+        contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
-        contents.putting(key, log);
+        contents.saveBeforePut(key, log);
         V present = super.putIfAbsent(key, value);
         if (present == null) {
             contents.reportWrite(key, log);
         }
-        return contents.out(present);
+        return contents.trackReturned(present);
     }
 
     @Override
@@ -129,20 +131,20 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public @Nullable V remove(Object key) {
         UndoLog log = UndoLog.current();
-        contents.changing((K) key, log);
+        contents.saveBeforeChange((K) key, log);
         int before = size();
         V removed = super.remove(key);
         if (size() != before) {
             contents.reportWrite(key, log);
         }
-        return contents.out(removed);
+        return contents.trackReturned(removed);
     }
 
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
-        contents.value(key, newValue);
+        contents.noteValue(key, newValue);
         UndoLog log = UndoLog.current();
-        contents.changing(key, log);
+        contents.saveBeforeChange(key, log);
         boolean replaced = super.replace(key, oldValue, newValue);
         if (replaced) {
             contents.reportWrite(key, log);
@@ -152,14 +154,14 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public @Nullable V replace(K key, V value) {
-        contents.value(key, value);
+        contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
-        contents.changing(key, log);
+        contents.saveBeforeChange(key, log);
         V old = super.replace(key, value);
         if (old != null || super.containsKey(key)) {
             contents.reportWrite(key, log);
         }
-        return contents.out(old);
+        return contents.trackReturned(old);
     }
 
     @Override
@@ -169,10 +171,10 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         V present = isEmpty() ? null : super.get(key);
         // In a scope, log a present key too, as earlier releases did: the hashes of the undo log must match theirs.
         if (log != null || present == null) {
-            contents.putting(key, log);
+            contents.saveBeforePut(key, log);
         }
         if (present != null) {
-            return contents.out(present);
+            return contents.trackReturned(present);
         }
         V value = super.computeIfAbsent(key, function);
         contents.reportWrite(key, log);
@@ -183,7 +185,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
         UndoLog log = UndoLog.current();
-        contents.changing(key, log);
+        contents.saveBeforeChange(key, log);
         int before = size();
         V value = super.computeIfPresent(key, handing(function));
         if (value != null || size() != before) {
@@ -196,7 +198,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
         UndoLog log = UndoLog.current();
-        contents.putting(key, log);
+        contents.saveBeforePut(key, log);
         V value = super.compute(key, handing(function));
         contents.reportWrite(key, log);
         return held(key, value);
@@ -206,25 +208,29 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
         Objects.requireNonNull(value);
-        contents.value(key, value);
+        contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
-        contents.putting(key, log);
+        contents.saveBeforePut(key, log);
         V merged = super.merge(
                 key,
                 value,
-                contents.isReaching() ? (old, given) -> function.apply(contents.out(old), given) : function);
+                contents.mayHoldUntracked()
+                        ? (old, given) -> function.apply(contents.trackReturned(old), given)
+                        : function);
         contents.reportWrite(key, log);
         return held(key, merged);
     }
 
+    /** Wraps a remapping function, so that the old value is tracked before the function receives it. */
     private BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> handing(
             BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
-        return contents.isReaching() ? (key, old) -> function.apply(key, contents.out(old)) : function;
+        return contents.mayHoldUntracked() ? (key, old) -> function.apply(key, contents.trackReturned(old)) : function;
     }
 
+    /** Tracks the computed value that the map now holds for a key, and returns it. */
     private @Nullable V held(K key, @Nullable V result) {
-        contents.value(key, result);
-        return contents.out(result);
+        contents.noteValue(key, result);
+        return contents.trackReturned(result);
     }
 
     @Override
@@ -244,106 +250,109 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     @Override
     public void clear() {
         UndoLog log = UndoLog.current();
-        if (log != null && !isEmpty() && contents.logs(log)) {
+        if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeMapUndo.saveAll(this, new TreeMap<>(raw()), log);
         }
         super.clear();
-        contents.reportAll(log);
+        contents.reportBulkWrite(log);
     }
 
     @Override
     public Map.@Nullable Entry<K, V> pollFirstEntry() {
-        return polled(super.firstEntry(), true);
+        return polled(super.firstEntry(), /* first= */ true);
     }
 
     @Override
     public Map.@Nullable Entry<K, V> pollLastEntry() {
-        return polled(super.lastEntry(), false);
+        return polled(super.lastEntry(), /* first= */ false);
     }
 
+    /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private Map.@Nullable Entry<K, V> polled(Map.@Nullable Entry<K, V> next, boolean first) {
         if (next == null) {
             return null;
         }
         UndoLog log = UndoLog.current();
-        contents.changing(next.getKey(), log);
+        contents.saveBeforeChange(next.getKey(), log);
         Map.Entry<K, V> polled = first ? super.pollFirstEntry() : super.pollLastEntry();
         contents.reportWrite(next.getKey(), log);
-        return contents.entryOut(polled);
+        return contents.trackReturnedEntry(polled);
     }
 
     // ---- reading
 
     @Override
     public @Nullable V get(Object key) {
-        return contents.out(super.get(key));
+        return contents.trackReturned(super.get(key));
     }
 
     @Override
     public void forEach(BiConsumer<? super K, ? super V> action) {
         Objects.requireNonNull(action);
         super.forEach(
-                contents.isReaching() ? (key, value) -> action.accept(contents.out(key), contents.out(value)) : action);
+                contents.mayHoldUntracked()
+                        ? (key, value) -> action.accept(contents.trackReturned(key), contents.trackReturned(value))
+                        : action);
     }
 
     @Override
     public K firstKey() {
-        return contents.out(super.firstKey());
+        return contents.trackReturned(super.firstKey());
     }
 
     @Override
     public K lastKey() {
-        return contents.out(super.lastKey());
+        return contents.trackReturned(super.lastKey());
     }
 
     @Override
     public @Nullable K lowerKey(K key) {
-        return contents.out(super.lowerKey(key));
+        return contents.trackReturned(super.lowerKey(key));
     }
 
     @Override
     public @Nullable K floorKey(K key) {
-        return contents.out(super.floorKey(key));
+        return contents.trackReturned(super.floorKey(key));
     }
 
     @Override
     public @Nullable K ceilingKey(K key) {
-        return contents.out(super.ceilingKey(key));
+        return contents.trackReturned(super.ceilingKey(key));
     }
 
     @Override
     public @Nullable K higherKey(K key) {
-        return contents.out(super.higherKey(key));
+        return contents.trackReturned(super.higherKey(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> firstEntry() {
-        return contents.entryOut(super.firstEntry());
+        return contents.trackReturnedEntry(super.firstEntry());
     }
 
     @Override
     public Map.@Nullable Entry<K, V> lastEntry() {
-        return contents.entryOut(super.lastEntry());
+        return contents.trackReturnedEntry(super.lastEntry());
     }
 
     @Override
     public Map.@Nullable Entry<K, V> lowerEntry(K key) {
-        return contents.entryOut(super.lowerEntry(key));
+        return contents.trackReturnedEntry(super.lowerEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> floorEntry(K key) {
-        return contents.entryOut(super.floorEntry(key));
+        return contents.trackReturnedEntry(super.floorEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> ceilingEntry(K key) {
-        return contents.entryOut(super.ceilingEntry(key));
+        return contents.trackReturnedEntry(super.ceilingEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> higherEntry(K key) {
-        return contents.entryOut(super.higherEntry(key));
+        return contents.trackReturnedEntry(super.higherEntry(key));
     }
 
     // ---- views
@@ -430,7 +439,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     /** Serializes a plain {@link TreeMap} instead. */
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new TreeMap<>(raw());

@@ -30,7 +30,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     private transient volatile long mark;
 
     {
-        long newborn = UndoLog.newborn();
+        long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
             mark = newborn;
         }
@@ -40,6 +40,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     private static final Undo ABSENT = new Absent();
     private static final Undo CLEARED = new Cleared();
 
+    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
     final transient OrderedContents<E> contents = new OrderedContents<>(this) {
         @Override
         protected void save(E element, UndoLog log) {
@@ -68,7 +69,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     public TrackedTreeSet(@Nullable Comparator<? super E> comparator) {
         super(comparator);
         if (!CopyRules.isStable(comparator)) {
-            contents.unstable();
+            contents.noteUnstableOrder();
         }
     }
 
@@ -107,8 +108,8 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     @Override
     public boolean add(E element) {
         UndoLog log = UndoLog.current();
-        contents.putting(element, log);
-        return super.add(element) && contents.reported(element, log);
+        contents.saveBeforePut(element, log);
+        return super.add(element) && contents.reportSuccess(element, log);
     }
 
     @Override
@@ -124,14 +125,14 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     @Override
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
-        contents.changing((E) element, log);
-        return super.remove(element) && contents.reported(element, log);
+        contents.saveBeforeChange((E) element, log);
+        return super.remove(element) && contents.reportSuccess(element, log);
     }
 
     @Override
     public void clear() {
         UndoLog log = UndoLog.current();
-        if (log != null && !isEmpty() && contents.logs(log)) {
+        if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeSet<E> copy = new TreeSet<>((SortedSet<E>) raw());
             log.begin(2, 0);
             log.put(this);
@@ -139,7 +140,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
             log.end(CLEARED);
         }
         super.clear();
-        contents.reportAll(log);
+        contents.reportBulkWrite(log);
     }
 
     /** The whole set as a view of the superclass. */
@@ -153,20 +154,21 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public @Nullable E pollFirst() {
-        return isEmpty() ? null : polled(super.first(), true);
+        return isEmpty() ? null : polled(super.first(), /* first= */ true);
     }
 
     @Override
     public @Nullable E pollLast() {
-        return isEmpty() ? null : polled(super.last(), false);
+        return isEmpty() ? null : polled(super.last(), /* first= */ false);
     }
 
+    /** Logs and removes {@code next}, which the caller has found at the first or last position. */
     private @Nullable E polled(E next, boolean first) {
         UndoLog log = UndoLog.current();
-        contents.changing(next, log);
+        contents.saveBeforeChange(next, log);
         E polled = first ? super.pollFirst() : super.pollLast();
         contents.reportWrite(next, log);
-        return contents.out(polled);
+        return contents.trackReturned(polled);
     }
 
     @Override
@@ -183,38 +185,38 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public Spliterator<E> spliterator() {
-        contents.allOut(raw());
+        contents.trackAllReturned(raw());
         return super.spliterator();
     }
 
     @Override
     public E first() {
-        return contents.out(super.first());
+        return contents.trackReturned(super.first());
     }
 
     @Override
     public E last() {
-        return contents.out(super.last());
+        return contents.trackReturned(super.last());
     }
 
     @Override
     public @Nullable E lower(E element) {
-        return contents.out(super.lower(element));
+        return contents.trackReturned(super.lower(element));
     }
 
     @Override
     public @Nullable E floor(E element) {
-        return contents.out(super.floor(element));
+        return contents.trackReturned(super.floor(element));
     }
 
     @Override
     public @Nullable E ceiling(E element) {
-        return contents.out(super.ceiling(element));
+        return contents.trackReturned(super.ceiling(element));
     }
 
     @Override
     public @Nullable E higher(E element) {
-        return contents.out(super.higher(element));
+        return contents.trackReturned(super.higher(element));
     }
 
     // ---- views
@@ -280,7 +282,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     /** Serializes a plain {@link TreeSet} instead. */
     private Object writeReplace() {
-        if (WrappedObjects.isAsked()) {
+        if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         return new TreeSet<>((SortedSet<E>) raw());
@@ -290,7 +292,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     private abstract static class SetUndo extends CollectionUndo {
         @SuppressWarnings("unchecked")
-        static TrackedTreeSet<@Nullable Object> set(UndoLog log) {
+        static TrackedTreeSet<@Nullable Object> takeSet(UndoLog log) {
             return (TrackedTreeSet<@Nullable Object>) Objects.requireNonNull(log.takeReference());
         }
 
@@ -304,14 +306,14 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         @SuppressWarnings("NullAway") // null may be a key and a value
         @Override
         protected void undo(UndoLog log) {
-            log.takeNumber();
+            log.takeNumber(); // Skips the old size.
             Object element = log.takeReference();
-            set(log).add(element);
+            takeSet(log).add(element);
         }
 
         @Override
         protected int keyAt() {
-            return 1;
+            return 1; // The key is the second reference of the undo entry.
         }
     }
 
@@ -321,7 +323,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         protected void undo(UndoLog log) {
             long size = log.takeNumber();
             Object element = log.takeReference();
-            TrackedTreeSet<@Nullable Object> set = set(log);
+            TrackedTreeSet<@Nullable Object> set = takeSet(log);
             // If the comparator rejected the element, it was never added.
             if (set.size() > size) {
                 set.remove(element);
@@ -330,7 +332,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
         @Override
         protected int keyAt() {
-            return 1;
+            return 1; // The key is the second reference of the undo entry.
         }
     }
 
@@ -339,7 +341,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         @Override
         protected void undo(UndoLog log) {
             Object copy = Objects.requireNonNull(log.takeReference());
-            TrackedTreeSet<@Nullable Object> set = set(log);
+            TrackedTreeSet<@Nullable Object> set = takeSet(log);
             if (set.isEmpty()) {
                 set.refill((TreeSet<@Nullable Object>) copy);
             }

@@ -27,7 +27,7 @@ abstract class TreeMapUndo extends CollectionUndo {
 
             @Override
             protected void saveAbsent(K key, UndoLog log) {
-                TreeMapUndo.save(map, key, null, log);
+                TreeMapUndo.save(map, key, /* stored= */ null, log);
             }
 
             @Override
@@ -63,7 +63,7 @@ abstract class TreeMapUndo extends CollectionUndo {
     }
 
     @SuppressWarnings("unchecked")
-    private static TrackedTreeMap<@Nullable Object, @Nullable Object> map(UndoLog log) {
+    private static TrackedTreeMap<@Nullable Object, @Nullable Object> takeMap(UndoLog log) {
         return (TrackedTreeMap<@Nullable Object, @Nullable Object>) Objects.requireNonNull(log.takeReference());
     }
 
@@ -77,12 +77,12 @@ abstract class TreeMapUndo extends CollectionUndo {
         protected void undo(UndoLog log) {
             Object value = log.takeReference();
             Object key = log.takeReference();
-            map(log).put(key, value);
+            takeMap(log).put(key, value);
         }
 
         @Override
         protected int keyAt() {
-            return 1;
+            return 1; // The key is the second reference of the undo entry.
         }
     }
 
@@ -91,7 +91,7 @@ abstract class TreeMapUndo extends CollectionUndo {
         protected void undo(UndoLog log) {
             long size = log.takeNumber();
             Object key = log.takeReference();
-            TrackedTreeMap<@Nullable Object, @Nullable Object> map = map(log);
+            TrackedTreeMap<@Nullable Object, @Nullable Object> map = takeMap(log);
             // If the comparator rejected the key, it was never added.
             if (map.size() > size) {
                 map.remove(key);
@@ -100,7 +100,7 @@ abstract class TreeMapUndo extends CollectionUndo {
 
         @Override
         protected int keyAt() {
-            return 1;
+            return 1; // The key is the second reference of the undo entry.
         }
     }
 
@@ -109,8 +109,8 @@ abstract class TreeMapUndo extends CollectionUndo {
         @Override
         protected void undo(UndoLog log) {
             Object copy = Objects.requireNonNull(log.takeReference());
-            TrackedTreeMap<@Nullable Object, @Nullable Object> map = map(log);
-            if (map.isEmpty()) {
+            TrackedTreeMap<@Nullable Object, @Nullable Object> map = takeMap(log);
+            if (map.isEmpty()) { // Otherwise the map was not cleared, or is already restored.
                 map.refill((TreeMap<@Nullable Object, @Nullable Object>) copy);
             }
         }

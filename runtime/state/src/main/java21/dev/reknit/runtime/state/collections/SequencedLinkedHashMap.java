@@ -65,17 +65,17 @@ public final class SequencedLinkedHashMap<K, V> extends TrackedLinkedHashMap<K, 
 
     @Override
     public SequencedSet<K> sequencedKeySet() {
-        return new Keys<>(chain, false);
+        return new Keys<>(chain, /* backwards= */ false);
     }
 
     @Override
     public SequencedCollection<V> sequencedValues() {
-        return new Values<>(this, false);
+        return new Values<>(this, /* backwards= */ false);
     }
 
     @Override
     public SequencedSet<Map.Entry<K, V>> sequencedEntrySet() {
-        return new Entries<>(chain, false);
+        return new Entries<>(chain, /* backwards= */ false);
     }
 
     @Override
@@ -244,29 +244,30 @@ public final class SequencedLinkedHashMap<K, V> extends TrackedLinkedHashMap<K, 
 
         @Override
         public Set<K> keySet() {
-            return new Keys<>(map.chain, true);
+            return new Keys<>(map.chain, /* backwards= */ true);
         }
 
         @Override
         public Collection<V> values() {
-            return new Values<>(map, true);
+            return new Values<>(map, /* backwards= */ true);
         }
 
         @Override
         public Set<Map.Entry<K, V>> entrySet() {
-            return new Entries<>(map.chain, true);
+            return new Entries<>(map.chain, /* backwards= */ true);
         }
 
         @Override
         public void forEach(BiConsumer<? super K, ? super V> action) {
             Objects.requireNonNull(action);
-            map.chain.forEach(link -> action.accept(link.getKey(), link.getValue()), true);
+            map.chain.forEach(link -> action.accept(link.getKey(), link.getValue()), /* backwards= */ true);
         }
 
         @Override
         public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
             Objects.requireNonNull(function);
-            map.chain.forEach(link -> link.setValue(function.apply(link.getKey(), link.getValue())), true);
+            map.chain.forEach(
+                    link -> link.setValue(function.apply(link.getKey(), link.getValue())), /* backwards= */ true);
         }
     }
 }

@@ -68,7 +68,7 @@ public final class SequencedLinkedHashSet<E> extends TrackedLinkedHashSet<E> imp
 
         @Override
         public Iterator<E> iterator() {
-            return set.chain.iterator(Link::getKey, true);
+            return set.chain.iterator(Link::getKey, /* backwards= */ true);
         }
 
         @Override
