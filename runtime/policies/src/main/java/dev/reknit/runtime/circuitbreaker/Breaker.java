@@ -76,7 +76,7 @@ public final class Breaker implements Viewed {
      * @param numbers the source of ticket numbers; shared by breakers that may replace one another
      */
     Breaker(String name, BreakerSettings settings, BreakerListener listener, AtomicLong numbers, Clock clock) {
-        this.name = name;
+        this.name = new String(name); // See hasThrown.
         this.listener = listener;
         this.numbers = numbers;
         this.phase = Closed.empty(settings, numbers.incrementAndGet(), clock.nanoTime());
@@ -136,8 +136,8 @@ public final class Breaker implements Viewed {
     }
 
     /** Returns whether an interrupt leaves a trial without an outcome. */
-    boolean excusesInterrupt(long ticket, Clock clock) {
-        return phase instanceof HalfOpen at && at.excusesInterrupt(Ticket.trialOf(ticket), clock.nanoTime());
+    boolean excusesInterrupt(long ticket) {
+        return phase instanceof HalfOpen at && at.excusesInterrupt(Ticket.trialOf(ticket));
     }
 
     /** Returns whether the success of an inner call has been recorded for a running trial. */
@@ -460,6 +460,15 @@ public final class Breaker implements Viewed {
                 ? new CircuitBreakerOpenException(name, state, left)
                 : new CircuitBreakerOpenException(
                         name, state, left, last, last.getClass().getName());
+    }
+
+    /**
+     * Returns whether this breaker has created a rejection. Names are not unique, so each breaker has a copy of its name
+     * that only its own rejections refer to.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    boolean hasThrown(CircuitBreakerOpenException rejection) {
+        return rejection.breaker() == name;
     }
 
     /** Returns the name in messages: the method, with the key if it has one, or the name that was given. */

@@ -72,9 +72,8 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // Breakers of classes in different packages may have equal names.
     public void failedBy(Throwable cause) {
-        if (isIn() && cause instanceof CircuitBreakerOpenException open && open.breaker() == breaker.name()) {
+        if (isIn() && cause instanceof CircuitBreakerOpenException open && breaker.hasThrown(open)) {
             LateRejections.add(open);
         }
     }

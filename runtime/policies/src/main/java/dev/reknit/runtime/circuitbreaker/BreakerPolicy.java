@@ -199,8 +199,7 @@ final class BreakerPolicy implements Policy {
                 return Ending.SUCCESS;
             }
             if (isInterruptedByCaller(failure)
-                    && (failures.isNeutral(run)
-                            || (failures.isFailure(run) && breaker.excusesInterrupt(ticket, clock())))) {
+                    && (failures.isNeutral(run) || (failures.isFailure(run) && breaker.excusesInterrupt(ticket)))) {
                 return Ending.CANCELLED;
             }
         }

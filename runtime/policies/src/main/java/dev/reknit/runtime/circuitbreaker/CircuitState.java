@@ -239,9 +239,6 @@ abstract sealed class CircuitState {
 
     /** Admits a limited number of trial calls, whose outcomes decide whether the breaker closes. */
     static final class HalfOpen extends CircuitState {
-        /** A caller interrupts a trial at once if a parallel call is rejected, and later if its time limit expires. */
-        private static final long PROMPT_INTERRUPT_NANOS = 100_000_000;
-
         private final int failedTrials;
         private final Outcomes outcomes;
         private final List<Trial> trials;
@@ -276,24 +273,12 @@ abstract sealed class CircuitState {
             final AtomicInteger innerFailures = new AtomicInteger();
             volatile boolean innerSucceeded;
 
-            /** When another call was first rejected while this one ran; null if none was. */
-            volatile @Nullable Long firstRejection;
+            /** Whether another call was rejected while this one ran. */
+            volatile boolean contended;
 
             Trial(long ticket, long began) {
                 this.ticket = ticket;
                 this.began = began;
-            }
-
-            void otherRejected(long now) {
-                if (firstRejection == null) {
-                    firstRejection = now;
-                }
-            }
-
-            /** Only the first rejection counts, because under traffic some call has always just been rejected. */
-            boolean followsRejection(long now) {
-                Long first = firstRejection;
-                return first != null && now - first < PROMPT_INTERRUPT_NANOS;
             }
         }
 
@@ -354,7 +339,7 @@ abstract sealed class CircuitState {
                     .filter(each -> now - each.began < settings.trialTimeoutNanos())
                     .toList();
             if (outcomes.all + live.size() >= settings.successThreshold()) {
-                live.forEach(each -> each.otherRejected(now));
+                live.forEach(each -> each.contended = true);
                 return null;
             }
             Trial added = new Trial(ticket, now);
@@ -390,12 +375,12 @@ abstract sealed class CircuitState {
         }
 
         /**
-         * Returns whether a rejection may have made the caller interrupt a trial. Later rejections, and those of other
-         * breakers, cannot be distinguished from a time limit, so they are assumed after a whole window of failed trials.
+         * Returns whether a rejection may have made the caller interrupt a trial. The rejections of other breakers are
+         * unknown here, so they are assumed after a whole window of failed trials.
          */
-        boolean excusesInterrupt(long ticket, long now) {
+        boolean excusesInterrupt(long ticket) {
             return failedTrials >= settings.minimumCalls()
-                    || trials.stream().anyMatch(each -> each.ticket == ticket && each.followsRejection(now));
+                    || trials.stream().anyMatch(each -> each.ticket == ticket && each.contended);
         }
 
         void noteInnerSuccess(long ticket) {

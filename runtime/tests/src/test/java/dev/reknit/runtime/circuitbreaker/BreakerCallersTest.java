@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.reknit.BreakerScope;
 import dev.reknit.BreakerState;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
@@ -14,6 +15,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.testkit.Chaos;
 import dev.reknit.testkit.ReknitTest;
@@ -135,11 +137,27 @@ class BreakerCallersTest {
         assertThat(charges).isOne();
     }
 
-    /** A rejected parallel call interrupts the trial at once, and a time limit does so later. */
+    @Test
+    void anotherBreakerWithTheSameNameRejects_paymentIsMadeByALaterAttempt(VirtualTime time) {
+        var breaker = Guard.policy(CircuitBreaker.class).with(CircuitBreaker::name, "shop");
+        Guard branch = Guard.of("branch", breaker.with(CircuitBreaker::scope, BreakerScope.KEY));
+        Guard payment = Guard.of(
+                "payment",
+                breaker,
+                Guard.policy(Retry.class).with(Retry::delay, 2_000L),
+                Guard.policy(Idempotent.class).with(Idempotent::value, false));
+        branch.call("north", () -> 0);
+        var branches = Reknit.circuitBreakers().overAllKeys().get(0);
+        branches.forceOpen();
+        time.schedule(Duration.ofSeconds(1).toNanos(), branches::reset);
+        payment.run(() -> branch.call("north", () -> charges++));
+        assertThat(charges).isOne();
+    }
+
+    /** A caller may take any time to notice that a parallel call was rejected. */
     @ParameterizedTest
-    @CsvSource({"0,0,CLOSED", "0,99,CLOSED", "300,0,CLOSED", "0,100,OPEN", "0,2000,OPEN", "300,1700,OPEN"})
-    void trialsInterruptedAfterARejection_closeTheBreakerOnlyIfPrompt(
-            int untilRejection, int untilInterrupt, BreakerState expected, VirtualTime time) {
+    @CsvSource({"0,0", "300,0", "0,100", "0,2000", "300,1700"})
+    void trialsInterruptedAfterARejection_closeTheBreaker(int untilRejection, int untilInterrupt, VirtualTime time) {
         Environment environment = Environment.current();
         Runnable otherCall = () -> {
             try (Environment.Binding ignored = environment.bind()) {
@@ -160,7 +178,7 @@ class BreakerCallersTest {
         });
         assertThat(Reknit.circuitBreakers().named("bank"))
                 .map(each -> each.state())
-                .containsExactly(expected);
+                .containsExactly(BreakerState.CLOSED);
     }
 
     static class LocalInterrupts implements Classifier {

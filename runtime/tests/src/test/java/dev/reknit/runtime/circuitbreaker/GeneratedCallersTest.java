@@ -176,25 +176,14 @@ class GeneratedCallersTest {
             }
         }
 
-        /** Another caller arrives during each trial, whose own caller interrupts it after its time limit. */
+        /** The only caller interrupts each trial after its time limit. */
         private void callWithATimeLimit(Caller caller) {
             Duration limit = Duration.ofMillis(100 + random.nextInt(3_000));
-            Caller other = guarded(guard(), () -> CompletableFuture.completedFuture("ok"));
             fails = any -> true;
             while (rejections == 0) {
                 callEverySecond(caller, 1);
             }
             hang = () -> {
-                for (int i = 0; i < 2; i++) {
-                    CompletableFuture.runAsync(
-                                    () -> {
-                                        try (Environment.Binding ignored = environment.bind()) {
-                                            var unused = other.get();
-                                        }
-                                    },
-                                    task -> new Thread(task).start())
-                            .join();
-                }
                 time.advance(limit);
                 Thread.currentThread().interrupt();
             };
