@@ -156,6 +156,16 @@ final class GroupHealth {
         reportRecovery(all, record);
     }
 
+    /**
+     * Ends the ejection of a member that is about to come up, if calls would otherwise go to members that are down or
+     * ejected. It is not ended sooner, because a server may pass its probes before it can serve.
+     */
+    void offerTrialIfNeeded(Roster all, MemberRecord record) {
+        if (!suffice(all, each -> isAvailable(each) && view(each).state() != PoolView.State.EJECTED)) {
+            ejections.offerTrial(record.instance(), now());
+        }
+    }
+
     /** Records that probes have found a member down. */
     void down(Roster all, MemberRecord record) {
         record.fails(now());
@@ -202,17 +212,27 @@ final class GroupHealth {
     }
 
     private boolean works(MemberRecord record) {
-        PoolView.Member member = ejections.view(record.instance(), record.name(), now());
+        PoolView.Member member = view(record);
+        int ejectAfter = plan.health().ejectAfter();
+        boolean ejects = ejectAfter > 0 && plan.health().maxEjectedPercent() > 0;
         return !record.down
                 && !routing.isDrained(record)
                 && member.state() == PoolView.State.IN_USE
-                && member.failures() < Math.max(FAILING_AFTER, plan.health().ejectAfter());
+                && member.failures() < (ejects ? ejectAfter : Math.max(FAILING_AFTER, ejectAfter));
     }
 
     private int inUse(Roster all) {
         return (int) all.records().stream()
-                .filter(each -> each.isUp() && works(each))
+                .filter(each -> isAvailable(each) && view(each).state() == PoolView.State.IN_USE)
                 .count();
+    }
+
+    private boolean isAvailable(MemberRecord record) {
+        return record.isUp() && !routing.isDrained(record);
+    }
+
+    private PoolView.Member view(MemberRecord record) {
+        return ejections.view(record.instance(), record.name(), now());
     }
 
     void reportPanic(Roster all) {

@@ -113,6 +113,10 @@ final class OutlierDetector {
          */
         boolean firm;
 
+        boolean isDemoted(long now) {
+            return demoted && demotedUntil - now > 0;
+        }
+
         boolean keptAway(long now) {
             return ejections > 0 && until - now > 0;
         }
@@ -200,7 +204,7 @@ final class OutlierDetector {
         int count = 0;
         for (int each : fit) {
             Entry entry = entries.get(group[each]);
-            if (entry == null || !entry.demoted || entry.demotedUntil - now <= 0) {
+            if (entry == null || !entry.isDemoted(now)) {
                 working[count++] = each;
             }
         }
@@ -314,12 +318,11 @@ final class OutlierDetector {
         return true;
     }
 
-    /** Ends the time for which an instance is ejected or demoted. Its record stays, so a failed trial ejects it for longer. */
+    /** Ends the time for which an instance is ejected. Its record stays, so a failed trial ejects it for longer. */
     synchronized void offerTrial(Object instance, long now) {
         Entry entry = entries.get(instance);
         if (entry != null) {
             entry.until = now;
-            entry.demotedUntil = now;
             changed(entry);
         }
     }
@@ -404,7 +407,7 @@ final class OutlierDetector {
         if (entry == null) {
             return new Member(name, State.IN_USE, 0, 0, 0);
         }
-        State state = entry.onTrial || entry.demoted || (entry.ejections > 0 && !entry.keptAway(now))
+        State state = entry.onTrial || entry.isDemoted(now) || (entry.ejections > 0 && !entry.keptAway(now))
                 ? State.ON_TRIAL
                 : entry.keptAway(now) ? State.EJECTED : State.IN_USE;
         long left = entry.keptAway(now) ? (entry.until - now) / 1_000_000 : 0;

@@ -264,9 +264,7 @@ final class Prober {
         boolean changed =
                 problem == null ? pulse.succeeded(plan.environment().clock().nanoTime()) : pulse.failed();
         if (problem == null && changed) {
-            group.health(plan)
-                    .ejections()
-                    .offerTrial(record.instance(), plan.environment().clock().nanoTime());
+            group.health(plan).offerTrialIfNeeded(all, record);
         }
         if (problem == null && (changed || !record.down)) {
             group.health(plan).up(all, record);

@@ -167,6 +167,32 @@ class PoolOutageTest {
     }
 
     @Test
+    void ejectedMemberComesUpBeforeItCanServe_callsStayWithTheHealthyOne(VirtualTime time) {
+        Api pool = new Probed().pool;
+        a.failsCalls = true;
+        repeat(5, pool::read);
+        a.failsProbes = true;
+        time.advance(Duration.ofSeconds(20));
+        a.failsProbes = false;
+        time.advance(Duration.ofSeconds(20));
+        assertThat(pool.pay()).isEqualTo("b");
+    }
+
+    @Test
+    void outageIsOver_idleStandbysAreInUseAgain(RecordedEvents events, VirtualTime time) {
+        failCalls(true);
+        repeat(20, api::read);
+        failCalls(false);
+        time.advance(Duration.ofMinutes(1));
+        assertThat(api.read()).isEqualTo("a");
+        assertThat(Pool.of(api).members()).map(PoolView.Member::state).containsOnly(State.IN_USE);
+
+        a.failsCalls = true;
+        repeat(5, api::read);
+        assertThat(events.of(InstanceEjected.class)).map(InstanceEjected::left).containsExactly(2, 2);
+    }
+
+    @Test
     void callIsNotRepeated_eventNamesMethodInstanceAndFailure(RecordedEvents events) {
         a.failsCalls = true;
         repeat(1, api::pay);
