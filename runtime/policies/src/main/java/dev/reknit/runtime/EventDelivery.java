@@ -151,8 +151,9 @@ final class EventDelivery {
 
     /** Returns the listener of the application log if that has DEBUG enabled for a topic, and otherwise none. */
     List<Listener> debugLog(String topic) {
-        for (Listener each : listeners()) {
-            if (each instanceof Slf4jListener log && log.isDebugEnabled(topic)) {
+        List<Listener> all = listeners();
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i) instanceof Slf4jListener log && log.isDebugEnabled(topic)) {
                 return List.of(log);
             }
         }

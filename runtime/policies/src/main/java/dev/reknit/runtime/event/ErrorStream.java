@@ -42,10 +42,23 @@ public final class ErrorStream implements Listener {
         }
         Set<String> written =
                 writtenByCode.computeIfAbsent(event.eventCode().name(), code -> ConcurrentHashMap.newKeySet());
-        if (written.size() < MAX_LINES_PER_CODE
-                && written.add(event.site() != null ? event.getClass().getName() + " " + event.site() : line(event))) {
+        if (written.size() < MAX_LINES_PER_CODE && written.add(source(event))) {
             printer.accept(event);
         }
+    }
+
+    /** Returns what distinguishes an event from the repetitions of its code. */
+    private static String source(Event event) {
+        if (event.site() != null) {
+            return event.getClass().getName() + " " + event.site();
+        }
+        String code = event.eventCode().name();
+        if (code.equals("REPEAT_WITHHELD") || code.equals("INSTANCE_DEMOTED")) {
+            // Their failure and instance may differ in every call.
+            var values = Events.values(event);
+            return values.get("at") + " " + values.get("reason");
+        }
+        return line(event);
     }
 
     /** Writes an event, regardless of its severity and of the limits. */

@@ -80,12 +80,11 @@ public final class Redaction {
 
     /** Masks passwords, tokens and keys of a URL, and shows control characters as the escapes that produce them. */
     public static String of(String value) {
-        String masked =
-                PARAMETER.matcher(PASSWORD.matcher(value).replaceAll("$1***@")).replaceAll("$1***");
-        return OTHER_LOGIN
-                .matcher(masked)
-                .replaceAll("$1***@")
-                .replaceAll(LocationKeys.LOST_BACKSLASH + "(?=\\s)", "")
+        // The patterns are slow, and most messages of failures lack the characters that they need.
+        String masked = value.contains("@") ? PASSWORD.matcher(value).replaceAll("$1***@") : value;
+        masked = masked.contains("=") ? PARAMETER.matcher(masked).replaceAll("$1***") : masked;
+        masked = masked.contains("@") ? OTHER_LOGIN.matcher(masked).replaceAll("$1***@") : masked;
+        return masked.replaceAll(LocationKeys.LOST_BACKSLASH + "(?=\\s)", "")
                 .replace(LocationKeys.LOST_BACKSLASH, "\\")
                 .replace("\t", "\\t")
                 .replace("\n", "\\n")

@@ -81,6 +81,21 @@ class OutageLogTest {
     }
 
     @Test
+    void failuresAndInstancesDiffer_stderrHasEachCodeOncePerSite() {
+        List<Event> printed = new ArrayList<>();
+        ErrorStream stderr = new ErrorStream(printed::add);
+        for (String at : List.of("pay", "refund")) {
+            for (int i = 0; i < 2_000; i++) {
+                stderr.on(RuntimeCode.REPEAT_WITHHELD.with(at, "a POST", "look it up", at, "server" + i, "order " + i));
+                stderr.on(RuntimeCode.INSTANCE_DEMOTED.with(at, "server" + i, 0, "order " + i));
+            }
+        }
+        assertThat(printed)
+                .map(each -> Events.values(each).get("at"))
+                .containsExactly("pay", "pay", "refund", "refund");
+    }
+
+    @Test
     void causeInTheMessageOrInACycle_isNotRepeated() {
         Throwable root = new IOException("refused");
         Throwable failure = new Exception(root);
