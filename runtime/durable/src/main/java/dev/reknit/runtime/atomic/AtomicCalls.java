@@ -10,7 +10,7 @@ import dev.reknit.runtime.view.Viewed;
 import java.util.List;
 
 /**
- * The meters of one atomic method in one environment. Thread-safe.
+ * The meters of one atomic method in one environment, and their views for JMX and monitoring. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -32,7 +32,7 @@ public final class AtomicCalls implements Managed, AtomicMXBean, Viewed {
     public static AtomicCalls of(Environment environment, Site method) {
         AtomicCalls calls =
                 environment.states().ofField(method, AtomicCalls.class, () -> new AtomicCalls(environment, method));
-        environment.shown(method.owner());
+        environment.shown(method.owner()); // Announces the new meters to monitoring.
         return calls;
     }
 

@@ -24,18 +24,19 @@ import org.jspecify.annotations.Nullable;
  * after a crash. A missing decision means rollback, so rollbacks need no record (presumed abort: Mohan et al.,
  * "Transaction Management in the R* Distributed Database Management System", TODS 1986).
  *
- * <p>Not thread-safe.
+ * <p>The unit may include a database's transaction, the {@link OuterTransaction}, which decides if it has written rows.
+ * The unit also counts its outcome and its waits for locks in the method's meters. Not thread-safe.
  */
 public final class AtomicUnit extends HeldLocks {
-    private static final UUID NONE = new UUID(0, 0);
+    private static final UUID NO_ID = new UUID(0, 0);
 
     private final Site site;
     private final AtomicMeters meters;
-    private final BiConsumer<AtomicUnit, UndoLog> objects;
+    private final BiConsumer<AtomicUnit, UndoLog> enlistStores;
     private final List<Participant> participants = new ArrayList<>(2);
     private List<Runnable> deferred = List.of();
-    private UUID id = NONE;
-    private String changed = "";
+    private UUID id = NO_ID;
+    private String changedIdentities = "";
     private @Nullable String name;
     private int objectsChanged;
     private boolean aborted;
@@ -50,7 +51,7 @@ public final class AtomicUnit extends HeldLocks {
     private @Nullable OuterTransaction outer;
 
     /** The number of running atomic calls. */
-    private int calls;
+    private int runningCalls;
 
     private long keptCalls;
     private long joinedChanges;
@@ -58,25 +59,26 @@ public final class AtomicUnit extends HeldLocks {
     /** The reason why this unit can only be rolled back, if any. */
     private @Nullable String rollbackOnly;
 
+    /** Whether the outermost running call must throw when it ends; see {@link #failCall}. */
     private boolean failsCall;
 
     /**
      * A nested method that failed after it had updated rows, so that neither its rows nor its objects were rolled back.
      */
-    private @Nullable Site halfway;
+    private @Nullable Site failedHalfway;
 
     /**
      * Creates a unit without participants.
      *
      * @param site the method
      * @param meters of the method
-     * @param objects finds the changed objects at the commit, and {@linkplain #enlist enlists} their stores
+     * @param enlistStores finds the changed objects at the commit, and {@linkplain #enlist enlists} their stores
      * @hidden Internal; not part of the API.
      */
-    public AtomicUnit(Site site, AtomicMeters meters, BiConsumer<AtomicUnit, UndoLog> objects) {
+    public AtomicUnit(Site site, AtomicMeters meters, BiConsumer<AtomicUnit, UndoLog> enlistStores) {
         this.site = site;
         this.meters = meters;
-        this.objects = objects;
+        this.enlistStores = enlistStores;
     }
 
     /** Returns the unit of this thread; null outside of one. */
@@ -139,12 +141,12 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public void enter() {
-        if (halfway != null) {
+        if (failedHalfway != null) {
             throw new RefusedCallException(
-                    halfway + " has failed in this transaction after it had changed rows, so the transaction is"
+                    failedHalfway + " has failed in this transaction after it had changed rows, so the transaction is"
                             + " rollback-only. Roll it back and begin again: @Retry belongs on the method that begins it");
         }
-        calls++;
+        runningCalls++;
         if (outer != null) {
             outer.enterCall();
         }
@@ -156,11 +158,11 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public void leave() {
-        calls--;
+        runningCalls--;
         if (outer != null) {
             outer.leaveCall();
         }
-        if (calls == 0 && outer != null) {
+        if (runningCalls == 0 && outer != null) {
             outer.returned();
             if (failsCall && !aborted) {
                 throw new RefusedCallException(site + " cannot commit: " + rollbackOnly);
@@ -201,7 +203,7 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public boolean isCalling() {
-        return calls > 0;
+        return runningCalls > 0;
     }
 
     /**
@@ -210,7 +212,7 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public void failedHalfway(Site method) {
-        halfway = method;
+        failedHalfway = method;
         keptCall();
     }
 
@@ -222,8 +224,8 @@ public final class AtomicUnit extends HeldLocks {
      */
     @Internal
     public Runnable savepoint() {
-        Site failed = halfway;
-        return () -> halfway = failed;
+        Site failed = failedHalfway;
+        return () -> failedHalfway = failed;
     }
 
     /**
@@ -250,7 +252,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Lets another transaction decide, because the current deciding transaction has only read.
+     * Replaces the deciding transaction, which has only read, by one that writes.
      *
      * @hidden Internal; not part of the API.
      */
@@ -264,7 +266,7 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public int depth() {
-        return calls;
+        return runningCalls;
     }
 
     /**
@@ -318,22 +320,23 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    private void beginOuter() {
+    /** Throws if the unit must roll back. Otherwise makes the outer transaction the decider, if it has written. */
+    private void beginOuterCommit() {
         if (rollbackOnly != null) {
             throw new RefusedCallException(site + " was rolled back: " + rollbackOnly);
         }
         if (outer != null) {
-            if (halfway != null && calls > 0) {
-                throw new RefusedCallException(site + " was rolled back: " + halfway
+            if (failedHalfway != null && runningCalls > 0) {
+                throw new RefusedCallException(site + " was rolled back: " + failedHalfway
                         + " had failed within it after it had changed the database, and the exception was"
                         + " caught. Let the exception propagate");
             }
             outer = outer.elect(this);
-            id = participants.isEmpty() ? NONE : UUID.randomUUID();
+            id = participants.isEmpty() ? NO_ID : UUID.randomUUID();
             if (outer.begin(this, participants)) {
                 participants.add(0, outer);
             } else {
-                id = NONE;
+                id = NO_ID;
             }
         }
     }
@@ -341,24 +344,24 @@ public final class AtomicUnit extends HeldLocks {
     @Override
     protected void commit(UndoLog log) {
         try {
-            objects.accept(this, log);
-            beginOuter();
+            enlistStores.accept(this, log);
+            beginOuterCommit();
             if (participants.isEmpty()) {
                 return;
             }
             prepare();
-            decides().decide(this, others());
+            decider().decide(this, others());
         } catch (Throwable undecided) {
             takeBack();
             throw undecided;
         }
-        notYetDurable = decides();
+        notYetDurable = decider();
         if (participants.size() > 1) {
             finish();
         }
     }
 
-    private Participant decides() {
+    private Participant decider() {
         return participants.get(0);
     }
 
@@ -368,9 +371,9 @@ public final class AtomicUnit extends HeldLocks {
 
     private void prepare() {
         if (participants.size() > 1) {
-            id = id.equals(NONE) ? UUID.randomUUID() : id;
-            others().forEach(each -> each.prepare(this, decides()));
-            if (outer == decides()) {
+            id = id.equals(NO_ID) ? UUID.randomUUID() : id;
+            others().forEach(each -> each.prepare(this, decider()));
+            if (outer == decider()) {
                 outer.announce(this, others());
             }
             others().forEach(each -> each.awaitPrepared(this));
@@ -382,19 +385,20 @@ public final class AtomicUnit extends HeldLocks {
      */
     private void finish() {
         try {
-            decides().awaitDecision(this);
+            decider().awaitDecision(this);
             notYetDurable = null;
         } catch (RuntimeException unknown) {
             doubt = unknown;
+            // A store can find out the outcome later. If it needs a rollback in memory meanwhile, throwing causes one.
             if (!(others().get(0) instanceof LogParticipant first)) {
                 others().forEach(each -> each.doubt(this));
-            } else if (first.resolveLater(this, decides(), others())) {
+            } else if (first.resolveLater(this, decider(), others())) {
                 throw unknown;
             }
             return;
         }
         others().forEach(each -> each.finish(this));
-        if (outer == decides()) {
+        if (outer == decider()) {
             outer.finished(this, others());
         }
     }
@@ -414,7 +418,11 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    /** @hidden Internal; not part of the API. */
+    /**
+     * Rolls back the participants and the outer transaction.
+     *
+     * @hidden Internal; not part of the API.
+     */
     @Override
     public void takeBack() {
         aborted = true;
@@ -425,6 +433,7 @@ public final class AtomicUnit extends HeldLocks {
         participants.clear();
     }
 
+    /** Counts a nested call that has changed an object of a store with {@code joinTransactions}. */
     @Internal
     @Override
     protected void joinedCallChanged() {
@@ -496,7 +505,7 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public void describe(String objects) {
-        changed = objects;
+        changedIdentities = objects;
     }
 
     /**
@@ -505,7 +514,7 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public String changed() {
-        return changed;
+        return changedIdentities;
     }
 
     /**

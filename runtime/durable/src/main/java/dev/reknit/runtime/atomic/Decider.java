@@ -30,7 +30,7 @@ public interface Decider {
     boolean isKept(UUID unit);
 
     /**
-     * Deletes the decisions of units that one store has resolved. Keeps those that a second store may still ask for.
+     * Deletes the decisions that the calling store no longer needs, except those that another store may ask for.
      */
     void forget(List<UUID> units);
 }

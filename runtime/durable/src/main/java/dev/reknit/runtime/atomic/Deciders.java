@@ -20,7 +20,7 @@ public final class Deciders {
     /** Precedes the name of an application's own participant in the journal, so that it is not taken for a store. */
     public static final String CUSTOM_PREFIX = "custom participant ";
 
-    private final List<Source> all = new CopyOnWriteArrayList<>();
+    private final List<Source> sources = new CopyOnWriteArrayList<>();
 
     /**
      * A data source, which may route to several databases.
@@ -38,7 +38,7 @@ public final class Deciders {
          */
         default void rejectForeignTransaction(Site method) {}
 
-        /** Has a task run if the transaction of this thread is rolled back. Does nothing without a transaction. */
+        /** Registers a task to run if this thread's transaction is rolled back. Does nothing without one. */
         default void onRollback(Runnable task) {}
 
         /**
@@ -71,30 +71,30 @@ public final class Deciders {
 
     /** Adds a single database. */
     public void add(Decider decider) {
-        all.add(new Single(decider));
+        sources.add(new Single(decider));
     }
 
     /** Adds a data source. */
     public void add(Source source) {
-        all.add(source);
+        sources.add(source);
     }
 
-    /** Has a task run if a transaction that this thread has begun is rolled back. It replaces any earlier task. */
+    /** Registers a task to run if this thread's transaction is rolled back. It replaces any earlier task. */
     public void onRollback(Runnable task) {
-        for (int i = 0; i < all.size(); i++) { // Indexed loop: avoids an iterator per call.
-            all.get(i).onRollback(task);
+        for (int i = 0; i < sources.size(); i++) { // Indexed loop: avoids an iterator per call.
+            sources.get(i).onRollback(task);
         }
     }
 
     /** Returns the number of data sources. */
     public int size() {
-        return all.size();
+        return sources.size();
     }
 
     /** Returns the transaction that this thread has begun, preferring one that has written; null if there is none. */
     public @Nullable OuterTransaction current() {
         OuterTransaction first = null;
-        for (Source each : all) {
+        for (Source each : sources) {
             OuterTransaction current = each.current();
             if (current != null && current.changes() > 0) {
                 return current;
@@ -112,7 +112,7 @@ public final class Deciders {
     public @Nullable OuterTransaction surrounding(Site method) {
         OuterTransaction current = current();
         if (current == null) {
-            for (Source each : all) {
+            for (Source each : sources) {
                 each.rejectForeignTransaction(method);
             }
         }
@@ -130,7 +130,7 @@ public final class Deciders {
             return null;
         }
         StoreException unreachable = null;
-        for (Source each : all) {
+        for (Source each : sources) {
             try {
                 Decider found = each.find(name);
                 if (found != null) {

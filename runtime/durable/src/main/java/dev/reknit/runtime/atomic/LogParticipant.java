@@ -17,8 +17,8 @@ public interface LogParticipant extends Participant {
     long position();
 
     /**
-     * Reports that the deciding transaction itself commits the log up to {@link #position}, so that this participant
-     * need not wait for the log to become durable.
+     * Reports that the deciding transaction itself commits the journal up to {@link #position}, so that this
+     * participant need not wait for the journal to become durable.
      */
     void commitsWithDecision();
 
@@ -26,7 +26,7 @@ public interface LogParticipant extends Participant {
     boolean isClosed();
 
     /**
-     * As {@link #doubt}, but suspends the objects of all prepared participants only until the outcome is known.
+     * Reports an unknown outcome, and suspends the objects of all prepared participants until it is known.
      *
      * @param prepared includes this one
      * @return true if the caller has to roll the unit back in memory meanwhile

@@ -36,7 +36,7 @@ public interface OuterTransaction extends Participant {
      */
     void attach(PendingUnit unit);
 
-    /** Called when an atomic call begins that can fail without ending the unit. */
+    /** Called at the start of a nested call: an atomic call whose failure does not end the unit. */
     default void enterCall() {}
 
     /**

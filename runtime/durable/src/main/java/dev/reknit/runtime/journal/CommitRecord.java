@@ -31,8 +31,9 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     /**
      * The changes of one object.
      *
-     * @param object the object's number in the log
-     * @param root the object's number in its own graph; 0 if the changes are {@linkplain #spilledAt spilled} or erased
+     * @param object the object's id in the journal
+     * @param root the object's number among its own parts; 0 if the changes were erased, or were too large and are in
+     *     {@linkplain #spilledAt earlier records}
      * @param base the position of the state that the changes apply to; 0 if the changes are the whole state
      * @param hash the hash of the calls that the object has logged as commands
      */
@@ -109,7 +110,7 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
         putHead(to, record.flags | PARTLY_ERASED, record.millis, label, record.sections.size());
         for (Section each : record.sections) {
             if (isDeleted.test(each.object)) {
-                putSection(to, each.object, 0, 0, 0, 0);
+                putSection(to, each.object, /* root= */ 0, /* base= */ 0, /* hash= */ 0, /* length= */ 0);
             } else {
                 putSection(to, each.object, each.root, each.base, each.hash, each.data.remaining());
                 to.put(each.data);
@@ -131,6 +132,7 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     public static byte[] labelOf(String method) {
         int parameters = method.indexOf('(');
         String name = parameters < 0 ? method : method.substring(0, parameters);
+        // Drop the enclosing classes. A '$' at the very end of the class name is not a separator.
         int outer = name.lastIndexOf('$', name.lastIndexOf('.') - 2);
         return name.substring(outer + 1).getBytes(StandardCharsets.UTF_8);
     }
@@ -162,6 +164,7 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
 
     /** Returns how many bytes {@link #putChunk} writes. */
     public static long chunkBytes(int length) {
+        // The type, the length at 7 bits per byte, and the data.
         return 1L + (Integer.SIZE - Integer.numberOfLeadingZeros(length | 1) + 6) / 7 + length;
     }
 

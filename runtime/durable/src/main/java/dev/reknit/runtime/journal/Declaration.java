@@ -8,14 +8,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of {@link RecordType#DECLARATION}: an object's identity, and the methods that later entries refer to by
- * number. The descriptors of the argument classes follow it.
+ * A record of {@link RecordType#DECLARATION}: an object's identity, and the methods that its later commands refer to by
+ * index. The descriptors of the argument classes follow it.
  *
- * @param object the number of the object; 0 in its first declaration, whose position becomes that number
+ * @param object the object's id in the journal; 0 in its first declaration, whose position becomes that id
  * @param isAnew whether the descriptors replace those of earlier declarations; otherwise they are added to them
  * @param name the name of the object's class in the store
  * @param key the object's key; null if it is the only one of its name
- * @param methods by their numbers
+ * @param methods in the order of those indexes
  * @param region the time zone and locales of the following calls; null if they were not recorded
  * @hidden Internal; not part of the API.
  */
@@ -31,7 +31,7 @@ public record Declaration(
     private static final int HAS_REGION = 4;
 
     /**
-     * The declaration of a method that the following entries call.
+     * The declaration of a method that the following commands call.
      *
      * @param signature its {@link #descriptor}, followed by the generic types of its parameters
      * @param parameters the names of its parameters
@@ -69,7 +69,7 @@ public record Declaration(
         return new Declaration(object, isAnew, name, key, declared, region);
     }
 
-    /** Returns the number of the object, given the position of this declaration. */
+    /** Returns the id of the object, given the position of this declaration. */
     public long objectAt(long position) {
         return object == 0 ? position : object;
     }

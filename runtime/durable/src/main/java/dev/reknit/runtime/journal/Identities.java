@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Identities implements CallEncoding.Known {
-    private static final int EACH = Integer.BYTES + Long.BYTES;
+    private static final int BYTES_PER_PART = Integer.BYTES + Long.BYTES;
 
-    /** The indexes of the parts among the reachable objects, from 1 on, in ascending order. */
-    private int[] places = new int[4];
+    /** The indexes of the parts among the objects that the arguments lead to; from 1 on, ascending. */
+    private int[] indexes = new int[4];
 
     private long[] numbers = new long[4];
     private int count;
@@ -45,22 +45,22 @@ public final class Identities implements CallEncoding.Known {
     }
 
     /**
-     * Returns whether an object is a part of the state. A checkpoint may be logged to give a number to a part that has
-     * none. A part with a number is {@linkplain UndoLog#reachElement reported to the undo log}, since the call can
-     * change it without reading it from the state.
+     * Returns whether an object is a part of the state, and if so notes its index and number for the entry. A
+     * checkpoint may be logged to give a number to a part that has none. A part with a number is {@linkplain
+     * UndoLog#reachElement reported to the undo log}, since the call can change it without reading it from the state.
      */
     @Override
-    public boolean has(Object object, long place) {
+    public boolean has(Object object, long index) {
         UndoLog log = Objects.requireNonNull(this.log);
         long number = Objects.requireNonNull(owner).numberOf(object, log);
         if (number == 0) {
             return false;
         }
-        if (count == places.length) {
-            places = Arrays.copyOf(places, count * 2);
+        if (count == indexes.length) {
+            indexes = Arrays.copyOf(indexes, count * 2);
             numbers = Arrays.copyOf(numbers, count * 2);
         }
-        places[count] = (int) place;
+        indexes[count] = (int) index;
         numbers[count++] = number;
         UndoLog.reachElement(object, log);
         return true;
@@ -73,7 +73,7 @@ public final class Identities implements CallEncoding.Known {
         }
         List<Object> others = new ArrayList<>();
         for (int i = 0, next = 0; i < given.size(); i++) {
-            if (next < count && places[next] == i + 1) {
+            if (next < count && indexes[next] == i + 1) {
                 next++;
             } else {
                 others.add(given.get(i));
@@ -88,13 +88,13 @@ public final class Identities implements CallEncoding.Known {
 
     /** Returns the number of bytes that {@link #write} writes. */
     int length() {
-        return Integer.BYTES + count * EACH;
+        return Integer.BYTES + count * BYTES_PER_PART;
     }
 
     public void write(ByteBuffer to) {
         to.putInt(count);
         for (int i = 0; i < count; i++) {
-            to.putInt(places[i]);
+            to.putInt(indexes[i]);
             to.putLong(numbers[i]);
         }
     }
@@ -116,23 +116,23 @@ public final class Identities implements CallEncoding.Known {
      * @throws ReplayException if one is missing
      */
     public static Map<Integer, Object> find(
-            Map<Integer, Long> numbers, LongFunction<@Nullable Object> objects, long position, EntryInvoker runner) {
+            Map<Integer, Long> numbers, LongFunction<@Nullable Object> objects, long position, EntryInvoker invoker) {
         if (numbers.isEmpty()) {
             return Map.of();
         }
         Map<Integer, Object> found = new HashMap<>();
-        numbers.forEach((place, number) -> {
+        numbers.forEach((index, number) -> {
             Object object = objects.apply(number);
             if (object == null) {
                 throw new ReplayException(
                         position,
-                        runner.called(),
+                        invoker.called(),
                         "it was given object " + number
                                 + " of the state, which the remaining checkpoint lacks. Restore the damaged or"
                                 + " missing files from a copy",
                         null);
             }
-            found.put(place, object);
+            found.put(index, object);
         });
         return found;
     }

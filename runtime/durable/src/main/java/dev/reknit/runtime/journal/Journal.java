@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * to its {@link ObjectLog}. Guarded by the object's lock, so calls are written in the order in which they run.
  *
  * <p>The <i>hash</i> summarizes the effects of all calls so far: for each, the old values in the undo log, the values
- * that it wrote, and its result. Each entry has the hash of the calls before it, so a replay detects when it diverges.
+ * that it wrote, and its result. The record of a command is its <i>entry</i>. Each has the hash of the calls before it,
+ * so a replay detects when it diverges.
  *
  * @hidden Internal; not part of the API.
  */
@@ -57,7 +58,7 @@ public final class Journal {
      * The position of the last record that {@linkplain #belongsToCall belongs to a call}. Callers read it without the
      * lock; a later value only makes them wait longer.
      */
-    private volatile long behindCall;
+    private volatile long lastRecordOfCall;
 
     /** The last call that was not nested in another scope, kept for reuse. */
     private @Nullable CommandCall outermost;
@@ -65,7 +66,7 @@ public final class Journal {
     /**
      * The number of argument classes that the journal has declared; -1 if a declaration must precede the next entry.
      */
-    private int declared = -1;
+    private int declaredClassCount = -1;
 
     /** The time zone and locales of the last declaration; null until a call has read them. */
     private @Nullable Region region;
@@ -115,19 +116,19 @@ public final class Journal {
 
     // ---- recovery and checkpoints
 
-    /** Delegates to {@link ObjectLog#number}. */
+    /** Returns the object's number, which is its id in the journal; 0 if it was never declared. */
     public long number() {
         return log.number();
     }
 
-    /** Delegates to {@link ObjectLog#last}. */
+    /** Returns the position of the object's last record; 0 if there is none. */
     public long last() {
         return log.last();
     }
 
     /** Makes the caller of the last call wait also for the records that were appended after its entry. */
     public void belongsToCall() {
-        behindCall = last();
+        lastRecordOfCall = last();
     }
 
     /** Returns the hash of the calls so far. */
@@ -255,27 +256,27 @@ public final class Journal {
         return log.isClosed();
     }
 
-    /** As {@link ObjectLog#cut}. */
+    /** Notes a checkpoint file. The journal before it may be pruned, so the object must be declared again. */
     public void cut() {
         log.cut();
     }
 
-    /** As {@link ObjectLog#declared}. */
+    /** Returns the object's number, after appending a {@link Declaration} if necessary. */
     public long declared() {
         return log.declared();
     }
 
-    /** As {@link ObjectLog#checkpoint}. */
+    /** Appends a checkpoint, and returns its last position; see {@link ObjectLog#checkpoint}. */
     public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
         return log.checkpoint(types, records, ofUnit);
     }
 
-    /** As {@link ObjectLog#unsettledFrom}. */
+    /** Returns the position from which the index may lack records of the object; 0 if it lacks none. */
     public long unsettledFrom() {
         return log.unsettledFrom();
     }
 
-    /** As {@link ObjectLog#forgetBefore}. */
+    /** Lets the index drop older records, since no checkpoint file before the position remains. */
     public void forgetBefore(long position) {
         log.forgetBefore(position);
     }
@@ -289,12 +290,12 @@ public final class Journal {
      * @throws IllegalStateException if the journal rejects calls
      */
     public @Nullable RecordedInputs enter(CurrentCall current, JournaledMethod method) {
-        Journal around = current.journal();
-        if (around == this) {
+        Journal enclosing = current.journal();
+        if (enclosing == this) {
             return null;
         }
 
-        if (!current.isFollowedBy(this)) {
+        if (!current.isFollowedBy(this)) { // A standby replica appends nothing, so its journal need not be open.
             log.checkOpen(method);
         }
         RecordedInputs shared = current.shared();
@@ -319,9 +320,9 @@ public final class Journal {
 
     /** Returns whether the call that is beginning is a replay, and clears the flag. */
     public boolean takeReplaying() {
-        boolean is = replaying;
+        boolean wasReplaying = replaying;
         replaying = false;
-        return is;
+        return wasReplaying;
     }
 
     /**
@@ -335,6 +336,7 @@ public final class Journal {
         replayedParts = List.of();
     }
 
+    /** Makes the next call the replay of an entry. {@code parts} are its arguments that belong to the state. */
     public void replayNext(Entry entry, Collection<Object> parts) {
         replaying = true;
         replayedParts = parts;
@@ -357,6 +359,7 @@ public final class Journal {
         return rolledBack;
     }
 
+    /** Notes that the replayed call was rolled back. */
     public void takenBack() {
         rolledBack = true;
     }
@@ -401,10 +404,10 @@ public final class Journal {
      *
      * @throws StoreException if the entry was not appended; the caller rolls the call back
      */
-    public long append(JournaledMethod method, RecordedInputs moment) {
+    public long append(JournaledMethod method, RecordedInputs callInputs) {
         CommandBuffers call = buffers();
         try {
-            Region asked = moment.regionIfAsked();
+            Region asked = callInputs.regionIfAsked();
             if (asked != null && !asked.equals(region)) {
                 region = asked;
                 declare();
@@ -413,11 +416,11 @@ public final class Journal {
                     call.arguments.entry(),
                     number(),
                     method.number(),
-                    moment,
+                    callInputs,
                     hash(),
                     call.done.after(),
                     call.done.collections());
-            UuidSecret secret = moment.secretIfUsed();
+            UuidSecret secret = callInputs.secretIfUsed();
             RecordWriter record =
                     secret == null ? call.writeCall : to -> call.arguments.writeTo(to, secret, call.identities);
             return log.append(RecordType.RETURNED, record, call.noteCall);
@@ -443,7 +446,7 @@ public final class Journal {
         log.logged().called(position);
     }
 
-    /** As {@link ObjectLog#withContext}. */
+    /** Returns an exception of the same kind, with a text prepended to its message. */
     public static StoreException told(String what, StoreException why) {
         return ObjectLog.withContext(what, why);
     }
@@ -454,7 +457,7 @@ public final class Journal {
      * @throws StoreException if the store fails first
      */
     public void awaitCall(long position, JournaledMethod method) {
-        log.awaitCall(Math.max(position, behindCall), method);
+        log.awaitCall(Math.max(position, lastRecordOfCall), method);
     }
 
     /** Returns the objects reachable from the arguments of the prepared call, except the parts of the state. */
@@ -467,19 +470,19 @@ public final class Journal {
         CommandBuffers call = buffers();
         int known = declaredClasses();
         log.declare(
-                Declaration.of(number(), known < 0, name, key, methods, region),
+                Declaration.of(number(), /* isAnew= */ known < 0, name, key, methods, region),
                 call.arguments.describe(Math.max(known, 0)));
-        declared = call.arguments.classes();
+        declaredClassCount = call.arguments.classes();
     }
 
     private int declaredClasses() {
-        if (log.takeCut()) {
-            declared = -1;
+        if (log.takeNeedsMethodDeclaration()) {
+            declaredClassCount = -1;
         }
-        return declared;
+        return declaredClassCount;
     }
 
-    /** As {@link ObjectLog#abort}. */
+    /** Appends a record that cancels the one at a position, and returns its own position. */
     public long abort(long entry) {
         return log.abort(entry);
     }

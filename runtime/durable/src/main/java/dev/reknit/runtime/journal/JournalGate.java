@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class JournalGate {
-    private static final ThreadLocal<@Nullable Runnable> DEFERRED = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Runnable> DEFERRED_WAIT = new ThreadLocal<>();
 
     private final CheckpointGate gate;
     private final String name;
@@ -88,7 +88,7 @@ public final class JournalGate {
         }
         WorkflowBody.refuse(gate);
         return CommandCall.ordered(
-                gate.open(null, null),
+                gate.open(/* self= */ null, /* arguments= */ null), // Locks nothing: the body does not run here.
                 ordered.begin(self, method(owner.journal().methods())));
     }
 
@@ -101,16 +101,16 @@ public final class JournalGate {
      *     recovered; nothing has changed in either case, and the body must not run
      */
     public JournaledCall open(Object self) {
-        return open(self, true);
+        return open(self, /* waits= */ true);
     }
 
     private JournaledCall open(Object self, boolean waits) {
         WorkflowBody.refuse(gate);
-        UndoLog around = UndoLog.current();
-        if (around != null && isWritten(self, around)) {
-            around.beforeRepeatable();
+        UndoLog enclosingLog = UndoLog.current();
+        if (enclosingLog != null && getsOwnRecord(self, enclosingLog)) {
+            enclosingLog.beforeRepeatable(); // Makes the open scopes report their changes so far.
         }
-        int from = around == null ? 0 : around.mark();
+        int scopeStart = enclosingLog == null ? 0 : enclosingLog.mark();
         Scope scope = gate.open(self, null);
         UndoLog log = scope.log();
         JournalOwner owner = log == null ? null : JournalOwner.of(self);
@@ -118,16 +118,16 @@ public final class JournalGate {
             return new JournaledCall(scope);
         }
         try {
-            return open(owner, scope, log, from, waits);
+            return open(owner, scope, log, scopeStart, waits);
         } catch (Throwable refused) {
-            scope.succeeded();
+            scope.succeeded(); // Only closes the scope: the body has not run.
             throw refused;
         }
     }
 
     /** Returns whether a call within other scopes gets a record of its own. */
-    private static boolean isWritten(Object self, UndoLog around) {
-        return around.unit() == null && !JournalOwner.isInCall() && JournalOwner.of(self) != null;
+    private static boolean getsOwnRecord(Object self, UndoLog enclosingLog) {
+        return enclosingLog.unit() == null && !JournalOwner.isInCall() && JournalOwner.of(self) != null;
     }
 
     /** Called before {@link #openWithMonitor}, as {@link CheckpointGate#approach}. */
@@ -140,7 +140,7 @@ public final class JournalGate {
      * waits} for the fsync.
      */
     public JournaledCall openWithMonitor(Object self) {
-        return open(self, false);
+        return open(self, /* waits= */ false);
     }
 
     /**
@@ -149,14 +149,14 @@ public final class JournalGate {
      * @throws StoreException as {@link JournaledCall#succeeded}
      */
     public void awaitSafe() {
-        Runnable wait = DEFERRED.get();
+        Runnable wait = DEFERRED_WAIT.get();
         if (wait != null) {
-            DEFERRED.set(null);
+            DEFERRED_WAIT.set(null);
             wait.run();
         }
     }
 
-    private JournaledCall open(JournalOwner owner, Scope scope, UndoLog log, int from, boolean waits) {
+    private JournaledCall open(JournalOwner owner, Scope scope, UndoLog log, int scopeStart, boolean waits) {
         Journal journal = owner.journal();
         JournaledMethod method = method(journal.methods());
         if (log.unit() != null) {
@@ -164,10 +164,11 @@ public final class JournalGate {
             return new JournaledCall(scope);
         }
         EffectLogging effects = owner.effects();
+        // What logs the enclosing journaled call, if there is one: an EffectLogging, or a Journal for a command.
         Object enclosing = log.redo() != null ? log.redo() : CurrentCall.journalOfThread();
         if (enclosing == journal || (enclosing == null && effects == null)) {
             // An object that logs effects also takes this path while it replays older commands.
-            return CommandCall.open(owner, method, scope, log, from, waits);
+            return CommandCall.open(owner, method, scope, log, scopeStart, waits);
         }
         if (enclosing == null) {
             return Objects.requireNonNull(effects).open(method, scope, log, waits);
@@ -234,6 +235,7 @@ public final class JournalGate {
             return scope.log();
         }
 
+        /** Enumerates the objects that the call's entry in the undo log covers. This class has no such entry. */
         @Override
         public void forEach(Consumer<Object> to) {}
 
@@ -255,7 +257,7 @@ public final class JournalGate {
 
         /** Leaves the wait for the fsync to {@link JournalGate#awaitSafe}, which runs without the monitor. */
         protected static void awaitLater(Runnable wait) {
-            DEFERRED.set(wait);
+            DEFERRED_WAIT.set(wait);
         }
     }
 }

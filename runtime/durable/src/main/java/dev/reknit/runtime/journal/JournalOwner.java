@@ -8,7 +8,8 @@ import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener on a durable object's lock, through which the gates of its methods find its journal.
+ * A durable object as its journaled calls see it: it supplies the journal, and is notified of the steps of a call.
+ * Gates find it as the listener on the object's lock. An <i>entry</i> is the journal record of a command.
  *
  * @hidden Internal; not part of the API.
  */
@@ -16,7 +17,7 @@ public interface JournalOwner extends StateOwner {
     /** Returns the object's journal. */
     Journal journal();
 
-    /** Returns the redo path of the object; null if it logs commands. */
+    /** Returns what writes the object's redo records; null if it logs commands. */
     default @Nullable EffectLogging effects() {
         return null;
     }
@@ -33,7 +34,7 @@ public interface JournalOwner extends StateOwner {
     void beforeCall(UndoLog log, int from);
 
     /**
-     * Returns the object number of an argument in the journal; 0 if the argument is not part of the state. Called
+     * Returns the number of an argument that is a part of the state; 0 for any other argument. Called
      * between {@link #beforeCall} and the body. Like that method, it may append a record.
      */
     long numberOf(Object argument, UndoLog log);
@@ -82,7 +83,7 @@ public interface JournalOwner extends StateOwner {
     /** Returns whether this thread is in a replayed call. */
     static boolean isInReplay() {
         Journal journal = CurrentCall.ofThread().journal();
-        return journal != null && journal.isClosed();
+        return journal != null && journal.isClosed(); // A journal is opened only after its replay.
     }
 
     /** Returns the listener on an object's lock; null if the object is not durable. */

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * A journaled method of a class, with the name and version that its entries have.
+ * A journaled method of a class, with the name and version by which journal entries refer to it.
  *
- * @param number its number in new declarations
+ * @param number its index among the methods of each {@link Declaration} that this process writes
  * @param handle takes the object and an array of the arguments
- * @param added whether the runtime provides it. Such a method is deterministic, and changes nothing that readers rely
- *     on
+ * @param added whether the runtime provides it, as for the deliveries of an outbox. Such a method is deterministic, and
+ *     changes nothing that readers rely on
  * @param label its name in redo records
  * @param storesArguments whether redo records have its arguments
  * @hidden Internal; not part of the API.
@@ -78,7 +78,7 @@ public record JournaledMethod(
         return MethodType.methodType(void.class, method.getParameterTypes()).toMethodDescriptorString();
     }
 
-    /** As {@link Declaration.DeclaredMethod#signature}. */
+    /** Returns the descriptor, followed by the generic types of the parameters. */
     String signature() {
         return descriptor() + generic.text();
     }

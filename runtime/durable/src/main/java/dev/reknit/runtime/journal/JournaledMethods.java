@@ -24,7 +24,7 @@ public final class JournaledMethods {
     private final MethodHandles.Lookup lookup;
     private final Class<?> type;
     private final List<JournaledMethod> methods = new ArrayList<>();
-    private final Map<String, JournaledMethod> byEntry = new HashMap<>();
+    private final Map<String, JournaledMethod> byNameAndVersion = new HashMap<>();
     private final Map<Method, JournaledMethod> byMethod = new HashMap<>();
 
     private JournaledMethods(MethodHandles.Lookup lookup) {
@@ -44,8 +44,8 @@ public final class JournaledMethods {
         Set<String> bridged = new HashSet<>();
         for (Class<?> each = lookup.lookupClass(); each != null && each != Object.class; each = each.getSuperclass()) {
             for (Method method : sorted(each)) {
-                int below = overrides.merge(signature(method), 1, Integer::sum) - 1;
-                int overridden = Modifier.isPrivate(method.getModifiers()) ? 0 : below;
+                int inSubclasses = overrides.merge(signature(method), 1, Integer::sum) - 1;
+                int overridden = Modifier.isPrivate(method.getModifiers()) ? 0 : inSubclasses;
                 found.add(method, overridden, bridged.contains(signature(method)), lookup);
             }
             for (Method method : each.getDeclaredMethods()) {
@@ -64,10 +64,11 @@ public final class JournaledMethods {
      * @param call invokes it, with the object as its first argument
      */
     public JournaledMethods and(Method method, MethodHandle call) {
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, type, 0, call, true);
-        byEntry.put(made.entry(), made);
-        methods.add(made);
-        byMethod.put(method, made);
+        JournaledMethod described =
+                JournaledMethod.of(methods.size(), method, type, /* overridden= */ 0, call, /* added= */ true);
+        byNameAndVersion.put(described.entry(), described);
+        methods.add(described);
+        byMethod.put(method, described);
         return this;
     }
 
@@ -95,17 +96,20 @@ public final class JournaledMethods {
      */
     private void add(Method method, int overridden, boolean bridged, MethodHandles.Lookup lookup) {
         MethodHandle call = handle(method, lookup);
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, type, overridden, call, false);
-        for (int more = 1; bridged && byEntry.containsKey(made.entry()); more++) {
-            made = JournaledMethod.of(methods.size(), method, type, overridden + more, call, false);
+        JournaledMethod described =
+                JournaledMethod.of(methods.size(), method, type, overridden, call, /* added= */ false);
+        // Such an override has taken the name. Prefix it with "super." until it is unique.
+        for (int more = 1; bridged && byNameAndVersion.containsKey(described.entry()); more++) {
+            described = JournaledMethod.of(methods.size(), method, type, overridden + more, call, /* added= */ false);
         }
-        JournaledMethod other = byEntry.putIfAbsent(made.entry(), made);
+        JournaledMethod other = byNameAndVersion.putIfAbsent(described.entry(), described);
         if (other != null) {
-            throw new IllegalStateException("@Journaled methods " + other + " and " + made + " are both " + made.entry()
-                    + " in the journal. Give one of them a name of its own: @Journaled(name = ...)");
+            throw new IllegalStateException(
+                    "@Journaled methods " + other + " and " + described + " are both " + described.entry()
+                            + " in the journal. Give one of them a name of its own: @Journaled(name = ...)");
         }
-        methods.add(made);
-        byMethod.put(method, made);
+        methods.add(described);
+        byMethod.put(method, described);
     }
 
     /**
@@ -115,12 +119,12 @@ public final class JournaledMethods {
     private static MethodHandle handle(Method method, MethodHandles.Lookup lookup) {
         try {
             Class<?> owner = method.getDeclaringClass();
-            MethodHandles.Lookup there =
+            MethodHandles.Lookup ownerLookup =
                     owner == lookup.lookupClass() ? lookup : MethodHandles.privateLookupIn(owner, lookup);
             Method journaled = withoutPolicies(method);
             return Modifier.isAbstract(method.getModifiers())
-                    ? there.unreflect(method)
-                    : there.unreflectSpecial(journaled, owner);
+                    ? ownerLookup.unreflect(method)
+                    : ownerLookup.unreflectSpecial(journaled, owner);
         } catch (IllegalAccessException closed) {
             throw new IllegalStateException(
                     "@Journaled on " + method + ": cannot be called to replay the journal from "
@@ -137,6 +141,7 @@ public final class JournaledMethods {
         Class<?> owner = method.getDeclaringClass();
         Class<?>[] parameters = method.getParameterTypes();
         try {
+            // Only tests for such a split: this lookup throws if the weaver has made none.
             Method unused = owner.getDeclaredMethod(GuardedMethod.INNERMOST_PREFIX + method.getName(), parameters);
             return owner.getDeclaredMethod(GuardedMethod.BODY_PREFIX + method.getName(), parameters);
         } catch (NoSuchMethodException none) {
@@ -156,7 +161,7 @@ public final class JournaledMethods {
                     owner == type ? lookup : MethodHandles.privateLookupIn(owner, lookup),
                     method.getName(),
                     signature(method).substring(method.getName().length()),
-                    false);
+                    /* withArguments= */ false);
         } catch (IllegalAccessException checkedBefore) {
             throw new IllegalStateException(checkedBefore);
         }
@@ -174,7 +179,7 @@ public final class JournaledMethods {
 
     /** Returns the method that replays the entries of a name and version; null if there is none. */
     public @Nullable JournaledMethod find(String entry) {
-        return byEntry.get(entry);
+        return byNameAndVersion.get(entry);
     }
 
     /**

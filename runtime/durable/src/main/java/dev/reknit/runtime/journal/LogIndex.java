@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The index of the objects in a journal, and of their records. It is built by one scan when the store is opened, and
- * updated with each append. Thread-safe.
+ * updated with each append. An object's <i>number</i> is its id in the journal, which a {@link Declaration} links to
+ * its name and key. A <i>tombstone</i> is the record of an object's removal. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -29,7 +30,7 @@ public final class LogIndex implements RecordReader {
     private final Map<Named, Long> numbers = new ConcurrentHashMap<>();
 
     /** The position of the last record of a clean shutdown; 0 if there is none. */
-    private volatile long endedWell;
+    private volatile long lastCleanShutdown;
 
     private final UnitIndex units = new UnitIndex();
     private final ObjectRecords records = new ObjectRecords();
@@ -89,6 +90,7 @@ public final class LogIndex implements RecordReader {
         if (record instanceof JournalRecord.Commit redo) {
             CommitRecord commit = redo.commit();
             for (CommitRecord.Section each : commit.sections()) {
+                // The changes are in this record or in earlier ones, unless they were erased.
                 if (each.isInline() || each.spilledAt() != 0) {
                     object(each.object())
                             .committed(
@@ -110,7 +112,7 @@ public final class LogIndex implements RecordReader {
         } else if (record instanceof JournalRecord.Unit unit) {
             unit(position, unit.unit());
         } else if (record instanceof JournalRecord.Run run && !run.isStart()) {
-            endedWell = position;
+            lastCleanShutdown = position;
         }
     }
 
@@ -148,8 +150,8 @@ public final class LogIndex implements RecordReader {
     }
 
     /**
-     * Returns the object with the given number. If the log has no named object with that number, registers one under
-     * the given name and key.
+     * Returns the object with the given number. If the journal has no named object with that number, registers one
+     * under the given name and key.
      */
     public synchronized LoggedObject findOrName(long number, String name, @Nullable String key) {
         LoggedObject known = objects.get(number);
@@ -226,7 +228,7 @@ public final class LogIndex implements RecordReader {
         return numbers.getOrDefault(new Named(name, key), 0L);
     }
 
-    /** Moves an object's index entry from one name to another. */
+    /** Makes a lookup of the name {@code to} find the object, instead of {@code from}, unless that name is taken. */
     public synchronized void pass(String from, String to, @Nullable String key, long number) {
         if (number != 0) {
             remove(new Named(from, key), number);
@@ -236,7 +238,7 @@ public final class LogIndex implements RecordReader {
         }
     }
 
-    /** Like {@link #pass}, for use after the new name has been written to the log. */
+    /** Like {@link #pass}, for use after the new name has been written to the journal. */
     public synchronized void renamed(String from, String to, @Nullable String key, long number) {
         pass(from, to, key, number);
         if (number != 0) {
@@ -244,16 +246,16 @@ public final class LogIndex implements RecordReader {
         }
     }
 
-    /** Notes the tombstone of an object, which may have had more numbers than the log declares. */
-    public synchronized void forget(String name, @Nullable String key, Collection<Long> had, long position) {
+    /** Notes the tombstone of an object, which may have had more numbers than the journal declares. */
+    public synchronized void forget(String name, @Nullable String key, Collection<Long> otherNumbers, long position) {
         Named named = new Named(name.intern(), key);
         removed.put(named, position);
         long number = numberOf(name, key);
         remove(named, number);
         objects.remove(number);
-        had.forEach(objects::remove);
+        otherNumbers.forEach(objects::remove);
         pendingRemovals.remove(number);
-        had.forEach(pendingRemovals::remove);
+        otherNumbers.forEach(pendingRemovals::remove);
     }
 
     /**
@@ -277,8 +279,8 @@ public final class LogIndex implements RecordReader {
     }
 
     /**
-     * Returns the position from which the log has to be kept for pending removals; {@link Long#MAX_VALUE} if there are
-     * none.
+     * Returns the position from which the journal has to be kept for pending removals; {@link Long#MAX_VALUE} if there
+     * are none.
      */
     public long pendingRemovalsFrom() {
         return pendingRemovals.entrySet().stream()
@@ -294,7 +296,7 @@ public final class LogIndex implements RecordReader {
     }
 
     /**
-     * Forgets the records of an object in the log.
+     * Forgets the records of an object in the journal.
      *
      * @deprecated leaves its entry in a pack visible; pass the position of the tombstone
      */
@@ -362,7 +364,7 @@ public final class LogIndex implements RecordReader {
      * Returns whether the application has shut down cleanly after a position, so that no earlier call was cut short.
      */
     boolean hasEndedWellAfter(long position) {
-        return endedWell > position;
+        return lastCleanShutdown > position;
     }
 
     /** Passes the name and key of each declared object to a consumer. */

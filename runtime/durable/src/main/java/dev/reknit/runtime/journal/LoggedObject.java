@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of the journal records of one object. Thread-safe.
+ * The index of the journal records of one object. The methods named after an event, such as {@code called}, each add
+ * one record. A record is <i>void</i> if a later abort record has cancelled it. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -43,7 +44,7 @@ public final class LoggedObject {
     private long lastUnit;
 
     @GuardedBy("this")
-    private long entries;
+    private long calls;
 
     /** Maps the position of each void record to the position of its abort record; null until a record is voided. */
     @GuardedBy("this")
@@ -61,32 +62,32 @@ public final class LoggedObject {
     }
 
     synchronized void declared(long position) {
-        isWhole |= position == number;
+        isWhole |= position == number; // An object's number is the position of its first declaration.
         note(position);
     }
 
     synchronized void called(long position) {
-        entries++;
+        calls++;
         note(position);
     }
 
-    synchronized void aborted(long position, long entry) {
-        noteMark(position, entry);
+    synchronized void aborted(long position, long target) {
+        noteAbort(position, target);
         note(position);
     }
 
     @GuardedBy("this")
-    private void noteMark(long position, long entry) {
+    private void noteAbort(long position, long target) {
         aborted = aborted == null ? new TreeMap<>() : aborted;
-        aborted.put(entry, position);
+        aborted.put(target, position);
     }
 
     /**
-     * Notes a redo record that covers the given number of objects. {@code spilledAt} and {@code base} come from this
-     * object's section of the record.
+     * Notes a redo record that covers the given number of objects. If this object's changes were too large for it, they
+     * end at the earlier position {@code spilledAt}; otherwise that is 0. A {@code base} of 0 means a full state.
      */
     synchronized void committed(long position, long spilledAt, long base, boolean isOfCall, int objects) {
-        entries += isOfCall ? 1 : 0;
+        calls += isOfCall ? 1 : 0;
         if (spilledAt != 0) {
             decided(position, spilledAt, objects > 1);
         } else {
@@ -124,7 +125,7 @@ public final class LoggedObject {
     /** Notes a record that compaction has moved into a pack. Idempotent. */
     public synchronized void carried(long position, int type, ByteBuffer data) {
         if (type == RecordType.ABORT) {
-            noteMark(position, ((JournalRecord.Abort) JournalRecord.read(position, type, data)).target());
+            noteAbort(position, ((JournalRecord.Abort) JournalRecord.read(position, type, data)).target());
         } else if (type == RecordType.COMMIT || type == RecordType.CHECKPOINT) {
             lastCheckpoint = Math.max(lastCheckpoint, position);
         }
@@ -145,7 +146,7 @@ public final class LoggedObject {
         }
     }
 
-    /** Returns the object's number in the log. */
+    /** Returns the object's id in the journal. */
     public long number() {
         return number;
     }
@@ -159,12 +160,12 @@ public final class LoggedObject {
         named = now;
     }
 
-    /** Returns whether the log contains all records of this object, from its first declaration on. */
+    /** Returns whether the journal contains all records of this object, from its first declaration on. */
     public synchronized boolean isWhole() {
         return isWhole;
     }
 
-    /** Returns the position of the object's first record in the log; 0 if there is none. */
+    /** Returns the position of the object's first record in the journal; 0 if there is none. */
     public synchronized long first() {
         return positions.first();
     }
@@ -219,7 +220,7 @@ public final class LoggedObject {
 
     /** Returns the number of calls, including void ones. */
     public synchronized long entries() {
-        return entries;
+        return calls;
     }
 
     /** Returns whether the checkpoint that ends at a position belongs to an undecided atomic call. */
@@ -238,7 +239,7 @@ public final class LoggedObject {
     /** Forgets the abort records up to a position, before which the journal will not be read again. */
     public synchronized void forgetBefore(long position) {
         if (aborted != null) {
-            aborted.values().removeIf(mark -> mark <= position);
+            aborted.values().removeIf(abortPosition -> abortPosition <= position);
         }
     }
 
@@ -271,6 +272,7 @@ public final class LoggedObject {
     /** Returns whether the state as of a position includes nothing that was rolled back later. */
     public synchronized boolean isTrueAt(long position) {
         return aborted == null
-                || aborted.headMap(position, true).values().stream().noneMatch(mark -> mark > position);
+                || aborted.headMap(position, true).values().stream()
+                        .noneMatch(abortPosition -> abortPosition > position);
     }
 }

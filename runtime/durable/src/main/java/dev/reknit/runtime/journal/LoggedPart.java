@@ -3,10 +3,11 @@ package dev.reknit.runtime.journal;
 import java.nio.ByteBuffer;
 
 /**
- * The header of a record of {@link RecordType#CHECKPOINT}. The data after it is one record of a checkpoint file, or a
- * chunk of one. A checkpoint whose last part is missing is ignored.
+ * The header of a record of {@link RecordType#CHECKPOINT}. A checkpoint in the journal is a series of such records,
+ * called its parts here. The data after the header is one record of a checkpoint file, or a chunk of one. A checkpoint
+ * whose last part is missing is ignored.
  *
- * @param object the number of the object
+ * @param object the object's id in the journal
  * @param isFirst whether the checkpoint begins with this part
  * @param isLast whether it ends with this part
  * @param goesOn whether the data continues the record of the previous part

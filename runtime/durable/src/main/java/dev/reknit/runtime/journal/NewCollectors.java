@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the JDK's collectors create tracked collections, whose changes are logged without a copy. In a call that is or
- * may be replayed, the collectors are left unchanged, because the hash of such a call covers every tracked collection
- * that the call fills.
+ * may be replayed, the collectors are left unchanged, because a replay is verified by a hash that covers every tracked
+ * collection that the call fills.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -31,8 +31,10 @@ public final class NewCollectors {
      */
     @SuppressWarnings("unchecked")
     public static <T, A, R> Collector<T, A, R> tracked(Collector<T, A, R> plain) {
-        Supplier<?> tracked =
-                CurrentCall.moment() == null ? twin(plain.supplier().get().getClass()) : null;
+        // Only a call that may be replayed has a moment, which is its recorded time and randomness.
+        Supplier<?> tracked = CurrentCall.moment() == null
+                ? trackedEquivalent(plain.supplier().get().getClass())
+                : null;
         return tracked == null
                 ? plain
                 : Collector.of(
@@ -49,7 +51,7 @@ public final class NewCollectors {
         return Collectors.groupingBy(classifier, group);
     }
 
-    private static @Nullable Supplier<?> twin(Class<?> container) {
+    private static @Nullable Supplier<?> trackedEquivalent(Class<?> container) {
         if (container == ArrayList.class) {
             return TrackedArrayList::new;
         }

@@ -14,8 +14,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one durable object in the journal of its store. Guarded by the object's lock, so the records are in
- * the order of the changes.
+ * Appends the records of one durable object to the journal of its store, indexes them, and decides whether the object
+ * accepts calls. The records refer to the object by an id, its <i>number</i>, which a {@link Declaration} introduces.
+ * Guarded by the object's lock, so the records are in the order of the changes.
  *
  * @hidden Internal; not part of the API.
  */
@@ -40,14 +41,11 @@ public final class ObjectLog {
     /** Whether this process has declared the object since its last checkpoint file. */
     private boolean isDeclared;
 
-    /**
-     * Whether the journal has a point after the last declaration of methods and classes from which recovery may start
-     * reading. Such a reader would miss that declaration.
-     */
-    private boolean isCut;
+    /** Whether recovery may start reading after the last declaration of methods and classes, and so miss it. */
+    private boolean needsMethodDeclaration;
 
     /** Why calls are rejected; null if they are accepted. */
-    private volatile @Nullable String closed = "it is being constructed";
+    private volatile @Nullable String closedReason = "it is being constructed";
 
     /** Whether the store has failed, and is configured to let the object continue in memory. */
     private boolean inMemoryOnly;
@@ -68,16 +66,16 @@ public final class ObjectLog {
     }
 
     void open() {
-        closed = null;
+        closedReason = null;
     }
 
     /** Rejects new journaled calls from now on. A call that is already running continues. */
     public void close(String why) {
-        closed = why;
+        closedReason = why;
     }
 
     boolean isClosed() {
-        return closed != null;
+        return closedReason != null;
     }
 
     /** Returns the hash of the calls that were logged as commands. Each saved state carries it. */
@@ -94,15 +92,15 @@ public final class ObjectLog {
         return maxRecordBytes;
     }
 
-    /** Notes a checkpoint file. The log before it may be pruned, so the object is declared again. */
+    /** Notes a checkpoint file. The journal before it may be pruned, so the object is declared again. */
     public void cut() {
-        isCut = true;
+        needsMethodDeclaration = true;
         isDeclared = false;
     }
 
-    boolean takeCut() {
-        boolean was = isCut;
-        isCut = false;
+    boolean takeNeedsMethodDeclaration() {
+        boolean was = needsMethodDeclaration;
+        needsMethodDeclaration = false;
         return was;
     }
 
@@ -115,8 +113,8 @@ public final class ObjectLog {
     }
 
     private void declareIdentity() {
-        declare(new Declaration(number, true, name, key, List.of(), null), NO_CLASSES);
-        isCut = true;
+        declare(new Declaration(number, /* isAnew= */ true, name, key, List.of(), /* region= */ null), NO_CLASSES);
+        needsMethodDeclaration = true;
     }
 
     void declare(Declaration declaration, byte[] classes) {
@@ -157,11 +155,11 @@ public final class ObjectLog {
         return Objects.requireNonNull(logged);
     }
 
-    long append(int type, RecordWriter record, LongConsumer note) {
+    long append(int type, RecordWriter record, LongConsumer addToIndex) {
         beginAppend();
         try {
             long position = store().append(type, record, Durability.ASYNC);
-            note.accept(position);
+            addToIndex.accept(position);
             return position;
         } finally {
             endAppend();
@@ -173,10 +171,10 @@ public final class ObjectLog {
         appending.setRelease(store().durable() + 1);
     }
 
-    /** Enters a {@link CommitRecord} into the index. */
+    /** Enters a {@link CommitRecord} into the index. See {@link CommitRecord.Section} for the two other positions. */
     public void committed(long position, long spilledAt, long base, boolean isOfCall, int objects) {
         logged().committed(position, spilledAt, base, isOfCall, objects);
-        isCut = true;
+        needsMethodDeclaration = true;
     }
 
     /** Ends the protection from pruning that {@link #beginAppend} started. */
@@ -192,9 +190,9 @@ public final class ObjectLog {
     public void awaitCall(long position, JournaledMethod method) {
         try {
             await(position, method.durability());
-        } catch (StoreException unsafe) {
+        } catch (StoreException notDurable) {
             throw withContext(
-                    method + " on " + this + " was executed, but it is not known whether it is durable: ", unsafe);
+                    method + " on " + this + " was executed, but it is not known whether it is durable: ", notDurable);
         }
     }
 
@@ -218,14 +216,14 @@ public final class ObjectLog {
      * @throws StoreException if it cannot be appended
      */
     public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
-        int most = maxRecordBytes - LoggedPart.BYTES;
+        int maxChunkBytes = maxRecordBytes - LoggedPart.BYTES;
         long last = 0;
         for (int i = 0; i < records.size(); i++) {
             byte[] record = records.get(i);
             int from = 0;
             do {
                 int at = from;
-                int length = Math.min(most, record.length - at);
+                int length = Math.min(maxChunkBytes, record.length - at);
                 boolean isLast = i == records.size() - 1 && at + length == record.length;
                 LoggedPart part = new LoggedPart(number, i == 0 && at == 0, isLast, at > 0, ofUnit, types.get(i));
                 last = append(
@@ -238,7 +236,7 @@ public final class ObjectLog {
                 from += length;
             } while (from < record.length);
         }
-        isCut = true;
+        needsMethodDeclaration = true;
         return last;
     }
 
@@ -260,13 +258,13 @@ public final class ObjectLog {
         }
     }
 
-    /** Appends a record that voids a call or a logged checkpoint, and returns its position. */
+    /** Appends a record that cancels a call or a logged checkpoint, and returns its position. */
     public long abort(long entry) {
         return append(
-                RecordType.ABORT, to -> writeMark(to, entry), position -> index.aborted(logged(), position, entry));
+                RecordType.ABORT, to -> writeAbort(to, entry), position -> index.aborted(logged(), position, entry));
     }
 
-    private void writeMark(ByteBuffer to, long entry) {
+    private void writeAbort(ByteBuffer to, long entry) {
         to.putLong(number);
         to.putLong(entry);
     }
@@ -284,7 +282,7 @@ public final class ObjectLog {
      * @throws IllegalStateException with the reason, if they are not
      */
     public void checkOpen(JournaledMethod method) {
-        String why = closed;
+        String why = closedReason;
         if (why != null) {
             throw new IllegalStateException(method + " on " + this + " cannot be called: " + why);
         }

@@ -28,20 +28,20 @@ final class ObjectRecords {
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     @GuardedBy("this")
-    private int readings;
+    private int scans;
     /**
      * Whether caching was abandoned because the journal is too large or is damaged. Each object then scans the journal
      * itself.
      */
     @GuardedBy("this")
-    private boolean isUseless;
+    private boolean isCacheAbandoned;
 
     @GuardedBy("this")
-    private SoftReference<@Nullable Sorted> sorted = new SoftReference<>(null);
+    private SoftReference<@Nullable Sorted> cache = new SoftReference<>(null);
 
     private record Kept(long position, int type, byte[] data) {}
 
-    /** The records up to a position, by object number. */
+    /** The records up to a position, by the id of their object. */
     private static final class Sorted implements RecordReader {
         private final Map<Long, List<Kept>> byObject = new HashMap<>();
         private long until;
@@ -76,7 +76,7 @@ final class ObjectRecords {
      * @throws StoreException if the journal cannot be read
      */
     void read(Store store, LoggedObject object, long from, RecordReader reader) {
-        Sorted all = sorted(store);
+        Sorted all = cacheIfWorthwhile(store);
         List<Kept> records = all == null ? null : find(all, object);
         if (all == null || records == null) {
             store.read(from, reader);
@@ -94,7 +94,7 @@ final class ObjectRecords {
 
     /** Drops the records of an object that was recovered. */
     synchronized void forget(LoggedObject object) {
-        Sorted all = sorted.get();
+        Sorted all = cache.get();
         if (all != null) {
             all.byObject.remove(object.number());
         }
@@ -104,9 +104,9 @@ final class ObjectRecords {
         return all.byObject.get(object.number());
     }
 
-    private synchronized @Nullable Sorted sorted(Store store) {
-        Sorted all = sorted.get();
-        if (all != null || isUseless || ++readings <= MAX_SCANS) {
+    private synchronized @Nullable Sorted cacheIfWorthwhile(Store store) {
+        Sorted all = cache.get();
+        if (all != null || isCacheAbandoned || ++scans <= MAX_SCANS) {
             return all;
         }
         all = new Sorted();
@@ -115,14 +115,14 @@ final class ObjectRecords {
         } catch (IllegalArgumentException pruned) {
             return null; // The next attempt starts at the new first position.
         } catch (StoreException damaged) {
-            isUseless = true; // The records that an object needs may still be intact.
+            isCacheAbandoned = true; // The records that an object needs may still be intact.
             return null;
         }
-        isUseless = all.bytes > MAX_BYTES;
-        if (isUseless) {
+        isCacheAbandoned = all.bytes > MAX_BYTES;
+        if (isCacheAbandoned) {
             return null;
         }
-        sorted = new SoftReference<>(all);
+        cache = new SoftReference<>(all);
         return all;
     }
 }

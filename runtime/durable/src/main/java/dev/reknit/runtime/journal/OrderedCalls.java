@@ -41,16 +41,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The journaled calls on a replicated object, which every process executes in the same order. The caller's thread
- * encodes a call and passes it to a {@link Sender}. In each process, the thread that knows the order then
- * {@linkplain #run runs} it, as recovery replays a journal.
+ * encodes a call and passes it to a {@link Sender}. In each process, the thread that knows the order then {@linkplain
+ * #run runs} it, as recovery replays a journal.
  *
  * <p>An encoded call is self-contained: it has the method's name and version, the classes of its arguments, its random
- * seed, and the caller's region. The time is assigned with the order. Thread-safe, except for {@link #run}.
+ * seed, and the caller's time zone and locales. It gets its time when its place in the order is decided. This class
+ * also encodes the results. Thread-safe, except for {@link #run}.
  *
  * @hidden Internal; not part of the API.
  */
 public final class OrderedCalls {
-    private static final CallEncoding.Known NONE = (object, number) -> false;
+    private static final CallEncoding.Known NO_KNOWN_PARTS = (object, number) -> false;
     private static final CallShape RESULT = CallShape.of("result", List.of("result"), List.of("Ljava/lang/Object;"));
 
     /**
@@ -59,8 +60,8 @@ public final class OrderedCalls {
     private static final int NOTES = -1;
 
     /**
-     * The marker that precedes the secret of a call. A call without a secret never begins with these bytes, since they
-     * are not valid modified UTF-8.
+     * The marker that precedes the {@link UuidSecret} of a call. A call without a secret never begins with these bytes,
+     * since they are not valid modified UTF-8.
      */
     private static final int SECRET = -1;
 
@@ -116,10 +117,10 @@ public final class OrderedCalls {
     // ---- for the caller
 
     Sent begin(Object self, JournaledMethod method) {
-        Journal around = CurrentCall.ofThread().journal();
+        Journal enclosing = CurrentCall.ofThread().journal();
         UndoLog log = UndoLog.current();
-        if (around != null) {
-            throw new IllegalStateException(method + " on " + journal + " is called by a journaled call on " + around
+        if (enclosing != null) {
+            throw new IllegalStateException(method + " on " + journal + " is called by a journaled call on " + enclosing
                     + ", which is replayed on each machine, or after a crash. Call it after that, from a"
                     + " method that is not journaled");
         }
@@ -181,7 +182,7 @@ public final class OrderedCalls {
     }
 
     private byte[] encoded(byte[] head, ClassTable classes, CallEncoding arguments) {
-        int length = arguments.end(NONE);
+        int length = arguments.end(NO_KNOWN_PARTS);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(head.length + length + 64);
         try (DataOutputStream to = new DataOutputStream(bytes)) {
             to.write(head);
@@ -241,7 +242,7 @@ public final class OrderedCalls {
                     from,
                     in -> new Region(
                             in.readUTF(), Locale.forLanguageTag(in.readUTF()), Locale.forLanguageTag(in.readUTF())));
-            JournaledMethod method = Replay.method(0, invoker);
+            JournaledMethod method = Replay.method(/* position= */ 0, invoker);
             @Nullable Object[] arguments = arguments(call, from, invoker);
             given.accept(arguments);
             RecordedInputs inputs =
@@ -310,20 +311,21 @@ public final class OrderedCalls {
     private Outcome run(Object self, JournaledMethod method, @Nullable Object[] arguments, RecordedInputs inputs) {
         CurrentCall current = CurrentCall.ofThread();
         current.enter(journal, inputs);
+        // Run the call as the replay of a dummy entry, so that the gate appends nothing.
         journal.replayNext(
                 new Entry(0, 0, inputs.millis(), inputs.nanos(), inputs.seed(), 0, 0, 0, true, null), List.of());
         Outcome outcome;
         try {
             outcome = new Outcome(method.handle().invokeExact(self, arguments), null);
         } catch (VirtualMachineError ofThisProcess) {
-            boolean unused = journal.takeReplaying();
+            boolean unused = journal.takeReplaying(); // Clears the flag that replayNext has set.
             throw new ReplayException(0, method.toString(), "it throws " + ofThisProcess, ofThisProcess);
         } catch (Throwable thrown) {
             outcome = new Outcome(null, thrown);
         } finally {
             current.leave();
         }
-        if (journal.takeReplaying()) {
+        if (journal.takeReplaying()) { // The gate would have cleared the flag.
             throw new ReplayException(
                     0,
                     method.toString(),
@@ -384,7 +386,7 @@ public final class OrderedCalls {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream to = new DataOutputStream(bytes)) {
             encoding.begin().putReference(result);
-            int length = encoding.end(NONE);
+            int length = encoding.end(NO_KNOWN_PARTS);
             write(classes, encoding.bytes(), length, to);
             return bytes.toByteArray();
         } catch (RuntimeException refused) {

@@ -3,8 +3,8 @@ package dev.reknit.runtime.journal;
 import java.util.Arrays;
 
 /**
- * A sorted set of log positions, stored as runs of consecutive positions. Adding a position allocates only if the array
- * must grow. Not thread-safe.
+ * A sorted set of journal positions, stored as runs of consecutive positions. Adding a position allocates only if the
+ * array must grow. Not thread-safe.
  */
 final class Positions {
     private static final int LENGTH_BITS = 12;
@@ -78,11 +78,13 @@ final class Positions {
         if (count > 0 && first(runs[0]) <= position) {
             runs[0] = ((position + 1) << LENGTH_BITS) | (last(runs[0]) - position - 1);
         }
+        // Shrink the array only if the set was already empty before this call.
         if (before == 0 && runs.length > 2) {
             runs = new long[2];
         }
     }
 
+    /** Returns the index of the first run that ends after a position; {@code count} if there is none. */
     private int firstRunAfter(long position) {
         int found = Arrays.binarySearch(runs, 0, count, (Math.min(position, MAX_POSITION) << LENGTH_BITS) | MAX_LENGTH);
         int at = found >= 0 ? found + 1 : -found - 1;

@@ -4,7 +4,7 @@ import dev.reknit.runtime.store.RecordReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log records of one object, wherever compaction has moved them.
+ * The journal records of one object, including those that compaction has moved into a pack.
  *
  * @hidden Internal; not part of the API.
  */

@@ -15,13 +15,13 @@ public final class RecordType {
     /** A call that has begun, in older stores. Only the following records show whether it returned. */
     public static final int CALL = 2;
 
-    /** Voids an earlier call or logged checkpoint. */
+    /** Cancels an earlier call or logged checkpoint. */
     public static final int ABORT = 3;
 
     /** A run of the application began or ended. */
     public static final int RUN = 4;
 
-    /** Lists objects with their checkpoint files, or as deleted. */
+    /** Lists objects, each with its checkpoint files or with a note that it was deleted. */
     public static final int OBJECTS = 5;
 
     /** A call that has returned. */
@@ -45,8 +45,9 @@ public final class RecordType {
     public static final int PACKS = 12;
 
     /**
-     * Set in the method number of a {@link #RETURNED} call that has a secret for its UUIDs. Older releases skip unknown
-     * record types, but reject an unknown method, even in a store that has no format version.
+     * Set in the method number of a {@link #RETURNED} call that has a secret for its UUIDs. It is a flag and not a
+     * record type, so that older releases fail: they skip unknown record types, but reject an unknown method, even in a
+     * store that has no format version.
      */
     public static final int SECRET_FLAG = 1 << 30;
 

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The methods that woven code calls instead of the JDK's sources of time, randomness, time zone and locale. Within a
- * command they return the recorded values, and elsewhere the JDK's values. Each method has the parameters of the method
- * that it replaces, preceded by the receiver if there is one.
+ * call that may be replayed, they return the recorded values ({@code CurrentCall.moment()}), and elsewhere the JDK's
+ * values. Each method has the parameters of the method that it replaces, preceded by the receiver if there is one.
  *
  * <p>UUIDs and {@link SecureRandom} stay cryptographically strong: they are derived from a secret of 256 bits in the
  * call's entry. Other random numbers come from an independent seed of 64 bits, and are as predictable as the JDK's.
@@ -62,32 +62,32 @@ public final class Recorded {
 
     /** In place of {@link System#currentTimeMillis}. */
     public static long currentTimeMillis() {
-        RecordedInputs moment = CurrentCall.moment();
-        return moment == null ? System.currentTimeMillis() : moment.millis();
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs == null ? System.currentTimeMillis() : inputs.millis();
     }
 
     /** In place of {@link System#nanoTime}. */
     public static long nanoTime() {
-        RecordedInputs moment = CurrentCall.moment();
-        return moment == null ? System.nanoTime() : moment.nanoTime();
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs == null ? System.nanoTime() : inputs.nanoTime();
     }
 
     /** Returns the seed for a random generator that the application creates without one. */
     public static long seed() {
-        RecordedInputs moment = CurrentCall.moment();
-        return moment == null ? new Random().nextLong() : moment.nextSeed();
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs == null ? new Random().nextLong() : inputs.nextSeed();
     }
 
     /** In place of {@link Math#random}. */
     public static double random() {
-        RecordedInputs moment = CurrentCall.moment();
-        return moment == null ? Math.random() : moment.numbers().nextDouble();
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs == null ? Math.random() : inputs.numbers().nextDouble();
     }
 
     /** In place of {@link UUID#randomUUID}. */
     public static UUID randomUUID() {
-        RecordedInputs moment = CurrentCall.moment();
-        return moment == null ? UUID.randomUUID() : moment.nextUuid();
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs == null ? UUID.randomUUID() : inputs.nextUuid();
     }
 
     /** In place of {@link Collections#shuffle(List)}. */
@@ -101,13 +101,13 @@ public final class Recorded {
      */
     public static @Nullable SecureRandom secureRandom(@Nullable SecureRandom random) {
         return random != null && random.getClass() == SecureRandom.class && CurrentCall.moment() != null
-                ? new RecordedSecureRandom(random, false)
+                ? new RecordedSecureRandom(random, /* fresh= */ false)
                 : random;
     }
 
     /** Returns the generator to use in place of one that was just created. */
     public static SecureRandom createdSecureRandom(SecureRandom random) {
-        return CurrentCall.moment() == null ? random : new RecordedSecureRandom(random, true);
+        return CurrentCall.moment() == null ? random : new RecordedSecureRandom(random, /* fresh= */ true);
     }
 
     /** In place of {@code SecureRandom::new}. */
@@ -132,8 +132,8 @@ public final class Recorded {
 
     /** In place of {@link Instant#now()}. */
     public static Instant instantNow() {
-        RecordedInputs moment = CurrentCall.moment();
-        return moment == null ? Instant.now() : Instant.ofEpochMilli(moment.millis());
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs == null ? Instant.now() : Instant.ofEpochMilli(inputs.millis());
     }
 
     /** In place of {@link LocalDate#now()}. */
@@ -288,19 +288,19 @@ public final class Recorded {
     }
 
     private static @Nullable Region region() {
-        RecordedInputs moment = CurrentCall.moment();
-        return moment == null ? null : moment.region();
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs == null ? null : inputs.region();
     }
 
     private static Clock clock(ZoneId zone) {
-        RecordedInputs moment = CurrentCall.moment();
-        return moment == null ? Clock.system(zone) : Clock.fixed(Instant.ofEpochMilli(moment.millis()), zone);
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs == null ? Clock.system(zone) : Clock.fixed(Instant.ofEpochMilli(inputs.millis()), zone);
     }
 
     private static Calendar recorded(Calendar calendar) {
-        RecordedInputs moment = CurrentCall.moment();
-        if (moment != null) {
-            calendar.setTimeInMillis(moment.millis());
+        RecordedInputs inputs = CurrentCall.moment();
+        if (inputs != null) {
+            calendar.setTimeInMillis(inputs.millis());
         }
         return calendar;
     }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.journal;
 
 /**
- * A listener for the progress and the problems of a replay.
+ * A listener for the progress and the problems of a replay, in which recovery runs the logged calls (entries) again.
  *
  * @hidden Internal; not part of the API.
  */
@@ -31,6 +31,8 @@ public interface ReplayListener {
     /** Returns whether the user allows an entry to be discarded if it cannot be replayed. */
     boolean isGivenUp(long position);
 
-    /** Reports that an entry that the user allows to be discarded could not be replayed, and is voided permanently. */
+    /**
+     * Reports that an entry that the user allows to be discarded could not be replayed, and is now discarded for good.
+     */
     void givenUp(long position, String method, Throwable failure);
 }

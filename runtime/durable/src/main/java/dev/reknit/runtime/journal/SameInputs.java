@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SameInputs {
     private final CurrentCall current = CurrentCall.ofThread();
-    private final @Nullable Journal around = current.journal();
+    private final @Nullable Journal enclosingJournal = current.journal();
     private final boolean journaled;
     private final RecordedInputs inputs;
 
-    /** A scope that is open while one replica executes the call. */
+    /** Stays open while one replica executes the call. Closing it restores the thread's previous inputs. */
     public interface Use extends AutoCloseable {
         @Override
         void close();
@@ -29,11 +29,12 @@ public final class SameInputs {
      * @param journal the journal of the object; null while the object is being constructed
      */
     public SameInputs(@Nullable Journal journal) {
-        RecordedInputs moment = CurrentCall.moment();
-        journaled = journal != null && around == journal;
-        inputs = moment == null
+        RecordedInputs enclosingInputs = CurrentCall.moment();
+        journaled = journal != null && enclosingJournal == journal;
+        // Create inputs, use those of the object's own journaled call, or derive them from another enclosing call.
+        inputs = enclosingInputs == null
                 ? new RecordedInputs(ThreadLocalRandom.current().nextLong())
-                : journaled ? moment : moment.next();
+                : journaled ? enclosingInputs : enclosingInputs.next();
     }
 
     /** Returns whether the call is written to the object's journal. */
@@ -43,7 +44,7 @@ public final class SameInputs {
 
     /** Supplies the inputs to the primary, or to a constructor. */
     public Use lead() {
-        return current.repeat(around, inputs.again(), null);
+        return current.repeat(enclosingJournal, inputs.again(), /* standby= */ null);
     }
 
     /**
@@ -52,6 +53,6 @@ public final class SameInputs {
      * @param inUnit whether the primary is in an atomic unit, where journaled calls have no inputs of their own
      */
     public Use follow(Journal standby, boolean inUnit) {
-        return current.repeat(journaled || inUnit ? standby : around, inputs.again(), standby);
+        return current.repeat(journaled || inUnit ? standby : enclosingJournal, inputs.again(), standby);
     }
 }

@@ -23,18 +23,20 @@ public record StoredArguments(DeclaredMethod method, ByteBuffer classes, ByteBuf
         if (!from.hasRemaining()) {
             return null;
         }
+        // The first line is the signature; each further line is the name of a parameter.
         List<String> lines = StandardCharsets.UTF_8
                 .decode(CommitRecord.block(from))
                 .toString()
                 .lines()
                 .toList();
-        DeclaredMethod method = new DeclaredMethod(record.method(), 0, lines.get(0), lines.subList(1, lines.size()));
+        DeclaredMethod method =
+                new DeclaredMethod(record.method(), /* version= */ 0, lines.get(0), lines.subList(1, lines.size()));
         return new StoredArguments(method, CommitRecord.block(from), from);
     }
 
     /** Encodes the arguments that were put into {@code values}. */
     public static byte[] encode(JournaledMethod method, ClassTable classes, CallEncoding values) {
-        int length = values.end((object, number) -> false);
+        int length = values.end((object, number) -> false); // Writes every object in full, even a part of the state.
         StringBuilder lines = new StringBuilder(method.signature());
         for (var each : method.method().getParameters()) {
             lines.append('\n').append(each.getName());

@@ -29,7 +29,7 @@ public final class UnitIndex {
     private @Nullable Map<String, List<UUID>> finished = new HashMap<>();
 
     /** The position of the last record with the outcome of a prepared unit; 0 if there is none. */
-    private volatile long lastEnd;
+    private volatile long lastOutcomePosition;
 
     /** A decision and its position. */
     public record Decided(long position, UnitRecord record) {}
@@ -56,9 +56,9 @@ public final class UnitIndex {
     void note(long position, UnitRecord record) {
         if (record.kind() == Kind.PREPARED) {
             prepared.put(record.id(), record);
-        } else if (record.kind() != Kind.DECIDED) {
+        } else if (record.kind() != Kind.DECIDED) { // A prepared unit has committed or rolled back.
             prepared.remove(record.id());
-            lastEnd = position;
+            lastOutcomePosition = position;
             noteFinished(record);
         } else if (!record.stores().isEmpty()) {
             decided.put(record.id(), new Decided(position, record));
@@ -91,7 +91,7 @@ public final class UnitIndex {
      * Returns whether this store will never ask for the outcome of a unit, because it has recorded that outcome
      * durably.
      */
-    public boolean isSettled(UUID id, long durable) {
-        return !prepared.containsKey(id) && lastEnd <= durable;
+    public boolean isSettled(UUID id, long durablePosition) {
+        return !prepared.containsKey(id) && lastOutcomePosition <= durablePosition;
     }
 }

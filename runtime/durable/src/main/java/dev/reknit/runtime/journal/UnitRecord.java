@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param method the atomic method
  * @param stores the other participants if the unit was decided here; otherwise the deciding store
  * @param parts the checkpoints of the unit's objects in this store
- * @param removed the numbers of the objects in {@code parts} that the unit removes
+ * @param removed the ids of the objects in {@code parts} that the unit removes
  * @hidden Internal; not part of the API.
  */
 public record UnitRecord(
@@ -44,7 +44,7 @@ public record UnitRecord(
     /**
      * The checkpoint of one object.
      *
-     * @param object the number of the object
+     * @param object the object's id in the journal
      * @param position where the checkpoint ends
      */
     public record Part(long object, long position) {}

@@ -38,12 +38,13 @@ public final class WorkflowBody {
      * undoes both.
      */
     public static Runnable enter(long millis, byte[] seed, int position) {
+        // Mix the position in the run's history into the seed and the UUID secret, so that each gets other values.
         ByteBuffer bytes = ByteBuffer.wrap(seed.clone());
-        long numbers = new java.util.SplittableRandom(bytes.getLong() + position).nextLong();
+        long randomSeed = new java.util.SplittableRandom(bytes.getLong() + position).nextLong();
         bytes.putInt(Long.BYTES, bytes.getInt(Long.BYTES) ^ position);
         RecordedInputs inputs = new RecordedInputs(
-                millis, TimeUnit.MILLISECONDS.toNanos(millis), numbers, UuidSecret.read(bytes), null);
-        SameInputs.Use use = CurrentCall.ofThread().repeat(null, inputs, null);
+                millis, TimeUnit.MILLISECONDS.toNanos(millis), randomSeed, UuidSecret.read(bytes), /* region= */ null);
+        SameInputs.Use use = CurrentCall.ofThread().repeat(/* within= */ null, inputs, /* standby= */ null);
         used = true;
         ACTIVE.set(true);
         return () -> {

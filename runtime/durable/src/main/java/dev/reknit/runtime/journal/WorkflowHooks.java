@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The methods that woven code calls on behalf of workflows. They intercept steps that are called on mocks, and keep the
- * iteration order of the sets and maps that a record copies while it is decoded.
+ * iteration order of the sets and maps that the constructor of a Java record copies while a stored value is decoded.
+ * The order of the JDK's copies differs between processes, which would change a replay.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -22,7 +23,7 @@ public final class WorkflowHooks {
 
     private WorkflowHooks() {}
 
-    /** Returns the object on which to call a step: the receiver itself, unless it is a mock that a body calls. */
+    /** Returns the object on which to call a step: the receiver itself, unless it is a mock that a workflow calls. */
     public static @Nullable Object receiverOfStep(@Nullable Object receiver) {
         UnaryOperator<Object> replacement = standIns;
         return replacement == null || receiver == null ? receiver : replacement.apply(receiver);

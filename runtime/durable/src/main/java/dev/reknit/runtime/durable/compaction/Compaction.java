@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of compaction: writes a {@linkplain dev.reknit.runtime.durable pack} with the objects that have changed since
  * the last pack. It merges the newest packs into it while they are of similar size, so a store has few packs, and
- * rewrites an entry a logarithmic number of times.
+ * rewrites an entry a logarithmic number of times. An object is <i>passive</i> if it is not in memory, and has no
+ * record after the compacted part of the journal. The pack may <i>absorb</i> such an object's checkpoint files: it
+ * takes over their state, so that they can be deleted.
  */
 final class Compaction {
     /** If more objects than this have checkpoint files, the files of small passive objects move into the pack. */
@@ -45,11 +47,13 @@ final class Compaction {
     private final DurableStore store;
     private final StoreIndex index;
     private final DirectAccess access;
-    private final Packs before;
+    private final Packs oldPacks;
     private final long position;
     private final NavigableSet<Identity> changed = new TreeSet<>(Identity.ORDER);
+    /** The objects that later records may refer to, by their ids in the journal. */
     private final Map<Long, Identity> names = new HashMap<>();
-    private final Map<Identity, CheckpointDirectory.Entry> entries;
+
+    private final Map<Identity, CheckpointDirectory.Entry> directoryEntries;
     private final Set<Identity> formerNames = new HashSet<>();
     private final Set<Identity> toAbsorb = new HashSet<>();
 
@@ -60,9 +64,9 @@ final class Compaction {
         this.store = store;
         this.index = store.contents();
         this.access = access;
-        this.before = index.leases().current();
+        this.oldPacks = index.leases().current();
         this.position = position;
-        this.entries = index.directory().all(); // Also waits for a tombstone being appended.
+        this.directoryEntries = index.directory().all(); // Also waits for a tombstone being appended.
     }
 
     /**
@@ -72,8 +76,8 @@ final class Compaction {
      */
     Packs write(int maxFileOwners, boolean mergesAll) {
         findChanged(maxFileOwners);
-        int wanted = mergesAll ? before.all().size() : packsToMerge();
-        int tasks = cleanup.size();
+        int wanted = mergesAll ? oldPacks.all().size() : packsToMerge();
+        int earlierTasks = cleanup.size();
         while (true) {
             int merged = Math.min(wanted, intactPacks());
             try {
@@ -82,7 +86,8 @@ final class Compaction {
                 if (intactPacks() >= merged) {
                     throw damaged;
                 }
-                cleanup.subList(tasks, cleanup.size()).clear();
+                // The attempt has found another damaged pack. Try again with only the packs that are newer.
+                cleanup.subList(earlierTasks, cleanup.size()).clear();
             }
         }
     }
@@ -92,23 +97,23 @@ final class Compaction {
      * that it can be repaired.
      */
     private int intactPacks() {
-        return (int) before.all().stream()
+        return (int) oldPacks.all().stream()
                 .takeWhile(each -> each.blockDamage() == null && !Pack.isPlaceholder(each.snapshot()))
                 .count();
     }
 
     private Packs write(int merged) {
-        List<Pack> bases = before.all().subList(merged, before.all().size());
+        List<Pack> bases = oldPacks.all().subList(merged, oldPacks.all().size());
         Snapshot written = store.storage().writeSnapshot(position, output -> {
-            write(before.all().subList(0, merged), bases, output);
+            write(oldPacks.all().subList(0, merged), bases, output);
             // The entries reflect the decisions and tombstones after the position, so those have to be durable first.
-            long unused = before.announce(store.storage());
+            long unused = oldPacks.announce(store.storage());
         });
         List<Pack> all = new ArrayList<>(List.of(index.open(written)));
         all.addAll(bases);
         try {
             return TombstoneCopy.add(
-                    store.storage(), access, new Packs(List.copyOf(all), position), before.tombstones(), names);
+                    store.storage(), access, new Packs(List.copyOf(all), position), oldPacks.tombstones(), names);
         } catch (RuntimeException | Error failure) {
             index.discard(written);
             throw failure;
@@ -124,7 +129,7 @@ final class Compaction {
             LogIndex.Named named = each.named();
             if (named != null) {
                 Identity identity = Identity.of(named);
-                if (each.lastUpTo(position) > before.position()) {
+                if (each.lastUpTo(position) > oldPacks.position()) {
                     changed.add(identity);
                 }
                 if (each.number() <= position && !isPassive(identity, each)) {
@@ -133,7 +138,7 @@ final class Compaction {
             }
         }
         index.log().removed().keySet().forEach(each -> changed.add(Identity.of(each)));
-        entries.forEach((identity, entry) -> {
+        directoryEntries.forEach((identity, entry) -> {
             if (!entry.formerNames().isEmpty()) {
                 findRenamed(identity, entry);
             }
@@ -156,7 +161,7 @@ final class Compaction {
         }
         names.replace(entry.number(), identity);
         if (entry.checkpoints().isEmpty()
-                && index.source(identity, before).files().isEmpty()) {
+                && index.source(identity, oldPacks).files().isEmpty()) {
             cleanup.add(() -> {
                 if (index.packedIfIntact(identity) != null) {
                     index.directory().packed(identity, entry);
@@ -168,7 +173,7 @@ final class Compaction {
 
     private boolean mayAbsorb(Identity identity) {
         List<StoredCheckpoint> files = index.files().of(identity);
-        CheckpointDirectory.Entry entry = entries.get(identity);
+        CheckpointDirectory.Entry entry = directoryEntries.get(identity);
         return identity.key() != null
                 && !store.isLive(identity)
                 && !files.isEmpty()
@@ -186,12 +191,13 @@ final class Compaction {
         return !store.isLive(identity) && (logged == null || logged.last() <= position);
     }
 
+    /** Counts the newest packs, up to the oldest that is relatively small, has a damaged index, or an outdated key. */
     private int packsToMerge() {
         int merged = 0;
         long count = changed.size();
         long bytes = 0;
-        for (int i = 0; i < before.all().size(); i++) {
-            Pack each = before.all().get(i);
+        for (int i = 0; i < oldPacks.all().size(); i++) {
+            Pack each = oldPacks.all().get(i);
             if (each.entries() <= SIZE_RATIO * count
                     || each.snapshot().bytes() <= SIZE_RATIO * bytes
                     || each.indexDamage() != null
@@ -217,14 +223,14 @@ final class Compaction {
             for (; next != null && Identity.ORDER.compare(next.identity(), identity) < 0; next = copied.next()) {
                 writer.add(next);
             }
-            PackEntry same = next != null && next.identity().equals(identity) ? next : null;
-            next = same == null ? next : copied.next();
+            PackEntry oldEntry = next != null && next.identity().equals(identity) ? next : null;
+            next = oldEntry == null ? next : copied.next();
             writer.add(
                     formerNames.contains(identity)
                             ? PackEntry.tombstone(identity)
                             : compact(
                                     identity,
-                                    index.source(identity, before, any -> previous(identity, same, older), log)));
+                                    index.source(identity, oldPacks, any -> previous(identity, oldEntry, older), log)));
         }
         for (; next != null; next = copied.next()) {
             writer.add(next);
@@ -241,8 +247,10 @@ final class Compaction {
             PackEntry found = older.find(identity);
             return merged == null ? found : merged.over(found);
         } catch (StoreCorruptException damaged) {
+            // Substitute an empty entry if a later full state makes the unreadable one unnecessary. Otherwise use a
+            // continuation, which adds to the unreadable entry once that is repaired.
             long number = index.log().numberOf(identity.name(), identity.key());
-            long packedUpTo = before.position();
+            long packedUpTo = oldPacks.position();
             if (isSavedWholeSince(identity, number, packedUpTo)) {
                 return new PackedObject(identity, number, packedUpTo, 0, packedUpTo, 0, 0, null, List.of(), true)
                         .encode();
@@ -269,7 +277,7 @@ final class Compaction {
         PackedObject packed = new ObjectCompaction(identity, source, position, isPassive(identity, logged))
                 .fromIntactFiles()
                 .run(LogVolume.PACKED_BYTES, absorbs);
-        CheckpointDirectory.Entry entry = entries.get(identity);
+        CheckpointDirectory.Entry entry = directoryEntries.get(identity);
         long superseded = packed.file();
         if (absorbs && entry != null && packed.image() != null && superseded >= entry.newest()) {
             cleanup.add(() -> {

@@ -14,23 +14,25 @@ import java.util.concurrent.locks.LockSupport;
  * is still open, such as that of a prepared transaction. Used only by the checkpoint writer.
  */
 final class CompactionPoint {
-    /** The maximum number of attempts to find an object settled. Each attempt waits briefly for the object's lock. */
+    /** The maximum number of attempts of {@link #awaitSettled}. Each waits briefly for the object's lock. */
     private static final int ATTEMPTS = 10;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private CompactionPoint() {}
 
-    /** Returns a durable position up to which no record can be decided or voided any more; 0 if there is none. */
+    /** Returns a durable position up to which no record can still be committed or cancelled; 0 if there is none. */
     static long choose(DurableStore store) {
-        long position = store.settled() - 1;
+        long position = store.settled() - 1; // The last position up to which the index is complete.
         store.durables().forEach(CompactionPoint::checkpointIfCostly);
         position = Math.max(position, store.storage().first() - 1);
         for (DurableObject each : store.durables()) {
+            // A logged command can still be cancelled by the rollback of an enclosing call.
             if (each.calls().replaysCalls() && each.log().last() != 0 && !awaitSettled(each)) {
                 return 0;
             }
             LoggedObject logged = store.index().find(each.log().number());
+            // Stay before the changes of an atomic call that may still commit.
             long undecided = logged == null ? 0 : logged.undecidedUpTo(position);
             if (undecided != 0 && !awaitSettled(each)) {
                 position = undecided - 1;

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the journal of a store is compacted into {@linkplain dev.reknit.runtime.durable packs}, and switches the
- * store to the new packs. Thread-safe; the work is done by the thread that writes checkpoints, while calls continue.
+ * store to the new packs. It also erases deleted objects from the packs. Thread-safe; the work is done by the thread
+ * that writes checkpoints, while calls continue.
  *
  * <p>A crash is harmless at each step: the pack becomes durable, a journal record announces it, the merged packs are
  * deleted, and the journal is pruned.
@@ -50,25 +51,28 @@ public final class Compactor implements StoreExtension {
     private final DurableStore store;
     private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> running = new AtomicReference<>();
     private final List<Runnable> cleanup = new ArrayList<>();
-    private final RemovedBytes removed;
+    private final RemovedBytes removedBytes;
     private volatile @Nullable DirectAccess access;
+    /** The configured size of the journal that triggers a compaction; 0 if it is not configured. */
     private volatile long maxLogBytes;
+
     private volatile boolean stopped;
 
     /** The number of changed objects whose index takes about a tenth of the heap. */
     private volatile long maxChangedObjects = Runtime.getRuntime().maxMemory() >> 12;
 
-    /** Only backups and shipping need the log before this position. */
+    /** Only backups and shipping need the journal before this position. */
     private volatile long neededFrom;
 
-    /** The sizes of the indexes after the last attempt. */
-    private volatile int indexed;
+    /** The size of the journal's index after the last attempt to compact. */
+    private volatile int lastIndexSize;
 
-    private volatile int fileOwners;
+    /** The number of objects that had checkpoint files after that attempt. */
+    private volatile int lastFileOwners;
 
     public Compactor(DurableStore store) {
         this.store = store;
-        this.removed = new RemovedBytes(store.contents());
+        this.removedBytes = new RemovedBytes(store.contents());
     }
 
     /** Returns the compactor of a store that was opened with one. */
@@ -86,17 +90,17 @@ public final class Compactor implements StoreExtension {
         Packs packs = store.contents().leases().current();
         neededFrom = packs.position() + 1;
         access = direct;
-        direct.onNewSegment(this::logGrew);
+        direct.onNewSegment(this::requestIfJournalIsLarge);
         for (Pack each : packs.all()) {
             if (each.indexDamage() != null) {
                 store.report(StoreCode.PACK_INDEX_REBUILT, store, each.indexDamage());
                 request();
             }
         }
-        removed.countTombstones();
+        removedBytes.countTombstones();
         removed();
-        logGrew();
-        indexGrew();
+        requestIfJournalIsLarge();
+        requestIfIndexIsLarge();
     }
 
     @Override
@@ -113,13 +117,13 @@ public final class Compactor implements StoreExtension {
         maxChangedObjects = max;
     }
 
-    /** Notes that checkpoint files have replaced the log before a position. */
+    /** Notes that checkpoint files have replaced the journal before a position. */
     @Override
     public void pruning(long position) {
         neededFrom = position;
     }
 
-    private void logGrew() {
+    private void requestIfJournalIsLarge() {
         long bytes = Objects.requireNonNull(access).logBytesFrom(neededFrom);
         if (maxLogBytes != 0
                 ? bytes > maxLogBytes
@@ -131,10 +135,11 @@ public final class Compactor implements StoreExtension {
     @Override
     public void removing(Identity identity) {
         if (isEnabled()) {
-            removed.add(identity);
+            removedBytes.add(identity);
         }
     }
 
+    /** Starts a compaction if removed objects occupy too much disk space. */
     @Override
     public void removed() {
         if (isEnabled() && isWasteful() && !store.isClosed() && store.storage().failure() == null) {
@@ -143,16 +148,17 @@ public final class Compactor implements StoreExtension {
     }
 
     private boolean isWasteful() {
-        return removed.areHalfOfTheStore(
+        return removedBytes.areHalfOfTheStore(
                 Objects.requireNonNull(access).logBytesFrom(neededFrom),
                 maxLogBytes == 0 ? MIN_REMOVED_BYTES : Math.min(MIN_REMOVED_BYTES, maxLogBytes));
     }
 
     @Override
     public void checkpointed() {
-        indexGrew();
+        requestIfIndexIsLarge();
     }
 
+    /** Compacts first if only checkpoint files show that the start of the journal was pruned, and not lost. */
     @Override
     public void removingFiles() {
         if (store.storage().first() > store.contents().leases().current().position() + 1) {
@@ -161,10 +167,10 @@ public final class Compactor implements StoreExtension {
     }
 
     /** Starts a compaction if the indexes take too much memory. */
-    private void indexGrew() {
+    private void requestIfIndexIsLarge() {
         if (isEnabled()
-                && (store.index().size() - indexed > maxChangedObjects
-                        || store.checkpointIndex().objects() > 2 * fileOwners + Compaction.MAX_FILE_OWNERS)) {
+                && (store.index().size() - lastIndexSize > maxChangedObjects
+                        || store.checkpointIndex().objects() > 2 * lastFileOwners + Compaction.MAX_FILE_OWNERS)) {
             request();
         }
     }
@@ -177,7 +183,7 @@ public final class Compactor implements StoreExtension {
      */
     @Override
     public void beforeIndexGrows(@Nullable UndoLog call) {
-        indexGrew();
+        requestIfIndexIsLarge();
         if (!isBehind() || NestedRecoveries.isActive()) {
             return;
         }
@@ -191,7 +197,7 @@ public final class Compactor implements StoreExtension {
     }
 
     private boolean isBehind() {
-        return store.index().size() - indexed > 2 * maxChangedObjects;
+        return store.index().size() - lastIndexSize > 2 * maxChangedObjects;
     }
 
     private void request() {
@@ -230,17 +236,17 @@ public final class Compactor implements StoreExtension {
         }
     }
 
-    /** Compacts the log, unless a running call prevents that. Must be called by the checkpoint writer. */
+    /** Compacts the journal, unless a running call prevents that. Must be called by the checkpoint writer. */
     public void compact() {
         compact(Compaction.MAX_FILE_OWNERS);
     }
 
     /**
-     * Compacts the store. If more than {@code maxFileOwners} objects have checkpoint files, the files of small passive
-     * objects move into the pack.
+     * Compacts the store. If more than {@code maxFileOwners} objects have checkpoint files, the files of small,
+     * unloaded objects move into the pack.
      */
     public void compact(int maxFileOwners) {
-        compact(maxFileOwners, false);
+        compact(maxFileOwners, /* isRequested= */ false);
     }
 
     /** As {@link #compactFully}, for a tool that has not {@linkplain #start started} automatic compactions. */
@@ -267,7 +273,7 @@ public final class Compactor implements StoreExtension {
             // Append a record, so that the compaction has a new position even if nothing was written since the last
             // compaction.
             long unused = store.contents().leases().current().announce(store.storage());
-            if (!compact(Compaction.MAX_FILE_OWNERS, true)) {
+            if (!compact(Compaction.MAX_FILE_OWNERS, /* isRequested= */ true)) {
                 throw new IllegalStateException(
                         "Store " + store + " was not compacted, because calls did not end in time. Try again");
             }
@@ -291,7 +297,7 @@ public final class Compactor implements StoreExtension {
             return false;
         }
         boolean mergesAll = isRequested || isWasteful();
-        removed.compacting(mergesAll);
+        removedBytes.compacting(mergesAll);
         try {
             store.finishDeletions();
             cleanUp();
@@ -301,13 +307,13 @@ public final class Compactor implements StoreExtension {
                 Packs written = compaction.write(maxFileOwners, mergesAll);
                 cleanup.addAll(compaction.cleanup());
                 install(written);
-                removed.countRemovedMeanwhile(written.all().get(0));
+                removedBytes.countRemovedMeanwhile(written.all().get(0));
                 return true;
             }
             return false;
         } finally {
-            indexed = store.index().size();
-            fileOwners = store.checkpointIndex().objects();
+            lastIndexSize = store.index().size();
+            lastFileOwners = store.checkpointIndex().objects();
         }
     }
 

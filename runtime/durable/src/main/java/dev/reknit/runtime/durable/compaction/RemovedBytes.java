@@ -28,7 +28,10 @@ final class RemovedBytes {
         this.index = index;
     }
 
-    /** Counts the tombstones that an earlier run has left in the journal, as objects of average size. */
+    /**
+     * Counts the tombstones (records of removals) that an earlier run has left in the journal, as objects of average
+     * size.
+     */
     void countTombstones() {
         long tombstones = index.log().removed().size();
         long entries =

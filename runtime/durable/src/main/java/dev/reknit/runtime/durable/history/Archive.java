@@ -23,10 +23,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backed-up files of a store, starting with the last backup before a given moment.
+ * The backed-up files of a store, starting with the last backup before the moment that is to be restored.
  *
  * @param view a read-only store over those files
- * @param history the history of their journal
+ * @param history the branch of the journal that they belong to; each restore begins a new one
  * @param limit the last position that can belong to the moment; later records are of another history
  * @param asOf the files have all calls before this time; {@link Instant#MAX} if they are known to reach the moment
  */
@@ -44,6 +44,7 @@ public record Archive(
         return new Archive(state, view, moment, history, Long.MAX_VALUE, Instant.EPOCH);
     }
 
+    /** Returns a copy with the given {@code limit} and {@code asOf}. */
     Archive reaching(long position, Instant time) {
         return new Archive(state, view, moment, history, position, time);
     }
@@ -64,6 +65,8 @@ public record Archive(
                 || only.stream().anyMatch(each -> each.object().numbers().contains(number));
         long last = timeline.last();
         long inherited = moment.isTime() ? limit : last;
+        // A key is an object's id, which is the position of its creation, or 0 if unknown. A value is the position of
+        // its removal.
         return timeline.erasures().entrySet().stream()
                         .filter(each -> each.getValue() > from() && isRestored.test(each.getKey()))
                         .anyMatch(each -> each.getKey() == 0 || (each.getKey() <= last && each.getValue() > last))
@@ -88,7 +91,8 @@ public record Archive(
     }
 
     /**
-     * Returns whether a store's journal is a continuation of these files. Histories cannot show that for a copy of the files, or a restore by an earlier release.
+     * Returns whether a store's journal is a continuation of these files. Compares the records, because neither copying
+     * a store's files nor a restore by an earlier release begins a new history.
      *
      * @param last the position up to which records are compared
      */
@@ -100,20 +104,20 @@ public record Archive(
         // Compare only the records that the store still has, since it may have erased some. Skip the records about
         // checkpoints, since restores rewrite them.
         BitSet compared = new BitSet();
-        CRC32C there = new CRC32C();
-        CRC32C here = new CRC32C();
+        CRC32C ofStore = new CRC32C();
+        CRC32C ofArchive = new CRC32C();
         store.read(from, (position, type, data) -> {
             if (position <= last && isNeverRewritten(JournalRecord.read(position, type, data))) {
                 compared.set(Math.toIntExact(position - from));
-                there.update(data);
+                ofStore.update(data);
             }
         });
         view.read(from, (position, type, data) -> {
             if (compared.get(Math.toIntExact(position - from))) {
-                here.update(data);
+                ofArchive.update(data);
             }
         });
-        return here.getValue() == there.getValue();
+        return ofArchive.getValue() == ofStore.getValue();
     }
 
     private static boolean isNeverRewritten(JournalRecord record) {
@@ -130,7 +134,7 @@ public record Archive(
 
     /**
      * Returns the timeline of these files, followed by that of the store {@code following} if it is not null.
-     * {@code only} is as in {@link Timeline}.
+     * If {@code only} is not null, only that object is indexed.
      */
     public Timeline timeline(@Nullable Store following, @Nullable Identity only) throws IOException {
         return new Timeline(
@@ -165,7 +169,7 @@ public record Archive(
     /** Returns the failure for a moment that the backups cannot reach. */
     public static StoreException nowhere(BackupRepository backups, String source, Moment moment, String why) {
         String before = backupsOf(backups, source).stream()
-                .filter(moment::isBefore)
+                .filter(moment::isBefore) // Keeps the backups that precede the moment.
                 .reduce((one, later) -> later)
                 .map(each -> " The last backup before is " + each.number() + ", of " + each.ended() + ".")
                 .orElse("");

@@ -47,13 +47,13 @@ public final class ArchiveSearch {
     private final String source;
     private final Moment moment;
     private final @Nullable KeyProvider keys;
-    private final List<Details> all;
+    private final List<Details> allBackups;
 
-    /** By history id, a time at which the history was in use. It corrects the clock of a restore that was ahead. */
+    /** By history id, a time at which the history was in use. It corrects a start time that is too late. */
     private final Map<Long, Instant> inUse = new HashMap<>();
 
     /**
-     * A copy with which the files may end: either a backup or another copy.
+     * A candidate for the source of the last records to restore: either a backup or another copy.
      *
      * @param limit its last position that belongs to the selected history
      * @param asOf it has all calls of the selected history before this time
@@ -70,25 +70,25 @@ public final class ArchiveSearch {
         this.source = source;
         this.moment = moment;
         this.keys = keys;
-        this.all = Archive.detailsOf(backups, source);
-        all.forEach(each ->
+        this.allBackups = Archive.detailsOf(backups, source);
+        allBackups.forEach(each ->
                 inUse.putIfAbsent(each.info().history().id(), each.backup().begun()));
     }
 
     /**
-     * Finds the files up to the moment. If no copy reaches a time, they go as far as any copy does.
+     * Finds the files up to the moment. If that is a time that no copy reaches, finds the files that go furthest.
      *
      * @param others further copies of the same store, whose journals may continue the backups
-     * @param declared the name of the history of the moment; null to select it
+     * @param historyName the name of the history of the moment; null to select it
      * @throws StoreException if the journal up to the moment has a gap, or two histories were in use at that time
      */
-    public Archive until(List<JournalCopy> others, @Nullable String declared) throws IOException {
-        if (all.isEmpty()) {
+    public Archive until(List<JournalCopy> others, @Nullable String historyName) throws IOException {
+        if (allBackups.isEmpty()) {
             throw Archive.nowhere(backups, source, moment, "there is no backup of it");
         }
         others.forEach(this::noteFirstCalls);
         List<CopyInfo> infos = others.stream().map(JournalCopy::info).toList();
-        List<End> ends = ends(declared == null ? requireUnique(select(infos)) : named(declared, infos), others);
+        List<End> ends = ends(historyName == null ? requireUnique(select(infos)) : named(historyName, infos), others);
         List<End> reaching = ends.stream().filter(this::reaches).toList();
         Archive found = ofBackups(reaching);
         for (End each : reaching) {
@@ -144,7 +144,7 @@ public final class ArchiveSearch {
     }
 
     private History named(String name, List<CopyInfo> others) {
-        return Stream.concat(all.stream().map(Details::info), others.stream())
+        return Stream.concat(allBackups.stream().map(Details::info), others.stream())
                 .flatMap(each -> each.history().lineage().stream())
                 .filter(each -> name(each).equals(name))
                 .findFirst()
@@ -157,12 +157,12 @@ public final class ArchiveSearch {
      */
     private History requireUnique(History selected) {
         Map<Long, Long> ends = new HashMap<>();
-        for (Details each : moment.isTime() ? all : List.<Details>of()) {
+        for (Details each : moment.isTime() ? allBackups : List.<Details>of()) {
             CopyInfo info = each.info();
             Long before = ends.put(info.history().id(), info.lastRecord());
             if (isEarlier(info.history(), selected)
                     && !each.backup().isOfReplacedStore()
-                    && moment.isBehind(each.backup())
+                    && moment.isBehind(each.backup()) // The backup began after the moment.
                     && !info.leadsTo(selected)
                     && (before == null || before < info.lastRecord())) {
                 throw new StoreException(
@@ -178,8 +178,8 @@ public final class ArchiveSearch {
 
     /** Returns the history that the moment belongs to. */
     private History select(List<CopyInfo> others) {
-        List<CopyInfo> copies =
-                Stream.concat(all.stream().map(Details::info), others.stream()).toList();
+        List<CopyInfo> copies = Stream.concat(allBackups.stream().map(Details::info), others.stream())
+                .toList();
         if (!moment.isTime()) {
             return Objects.requireNonNullElseGet(
                     ofNamedBackup(),
@@ -218,7 +218,7 @@ public final class ArchiveSearch {
 
     /** Returns the history of the backup whose end the moment is; null if there is no such backup. */
     private @Nullable History ofNamedBackup() {
-        return all.stream()
+        return allBackups.stream()
                 .filter(each -> Moment.of(each.backup()).equals(moment))
                 .map(each -> each.info().history())
                 .findFirst()
@@ -228,7 +228,7 @@ public final class ArchiveSearch {
     /** Returns the copies that have records of a history and none of an abandoned one, the backups first. */
     private List<End> ends(History selected, List<JournalCopy> others) {
         List<End> ends = new ArrayList<>();
-        for (Details each : all) {
+        for (Details each : allBackups) {
             Backup backup = each.backup();
             if (isOutdated(each, others)) {
                 continue;
@@ -251,10 +251,12 @@ public final class ArchiveSearch {
 
     /** Returns whether a backup is of a replaced store that lacked calls, as a volume snapshot does. */
     private boolean isOutdated(Details backup, List<JournalCopy> others) {
-        CopyInfo whole = new CopyInfo(backup.info().history(), backup.backup().position(), null, true);
-        return backup.backup().isOfReplacedStore() && SourceCopies.isBehind(whole, all, others);
+        CopyInfo whole = new CopyInfo(
+                backup.info().history(), backup.backup().position(), /* copyId= */ null, /* isRecorded= */ true);
+        return backup.backup().isOfReplacedStore() && SourceCopies.isBehind(whole, allBackups, others);
     }
 
+    /** Adds a copy, limited to the part that it shares with the selected history. Skips an unrelated copy. */
     private void addEnd(List<End> ends, History selected, CopyInfo info, End whole) {
         History.Branch branch = info.history().leaving(selected);
         if (branch != null) {
@@ -326,33 +328,37 @@ public final class ArchiveSearch {
      * Finds the backed-up files that a store's own journal continues. Returns null if a part of the journal is in
      * neither the backups nor the store, or if a restore has abandoned the calls up to the moment.
      */
-    public @Nullable Archive before(Store store, @Nullable String declared) throws IOException {
+    public @Nullable Archive before(Store store, @Nullable String historyName) throws IOException {
         Folder files = Objects.requireNonNull(store.files());
         History own = History.of(files);
-        noteFirstCalls(new JournalCopy(files, new CopyInfo(own, store.durable(), null, true), Instant.MAX));
-        boolean isAbandoned = declared == null ? isAbandonedBy(own, store.durable()) : !declared.equals(name(own));
+        noteFirstCalls(new JournalCopy(
+                files, new CopyInfo(own, store.durable(), /* copyId= */ null, /* isRecorded= */ true), Instant.MAX));
+        boolean isAbandoned =
+                historyName == null ? isAbandonedBy(own, store.durable()) : !historyName.equals(name(own));
         Archive found = isAbandoned ? null : leadingTo(store, own);
         return found == null ? null : found.reaching(Long.MAX_VALUE, Instant.MAX);
     }
 
+    /** Returns whether the moment lies on a branch that the store's own history has left. */
     private boolean isAbandonedBy(History own, long position) {
         if (!moment.isTime()) {
             History named = ofNamedBackup();
             return named != null && own.sharedWith(named) < moment.position() - 1;
         }
-        History selected = select(List.of(new CopyInfo(own, position, null, true)));
+        History selected = select(List.of(new CopyInfo(own, position, /* copyId= */ null, /* isRecorded= */ true)));
         History.Branch branch = own.leaving(selected);
         if (branch == null) {
             return selected.id() != own.id() && began(own).isAfter(moment.time());
         }
         return !branch.asOf().isAfter(moment.time())
-                && all.stream()
+                && allBackups.stream()
                         .map(Details::info)
                         .anyMatch(each -> each.history().id() == selected.id() && !each.leadsTo(own));
     }
 
+    /** Returns the files up to the newest backup that a store's journal continues; null if there is none. */
     private @Nullable Archive leadingTo(Store store, History history) throws IOException {
-        List<Details> lineage = all.stream()
+        List<Details> lineage = allBackups.stream()
                 .filter(each -> each.info().leadsTo(history) && !isOutdated(each, List.of()))
                 .toList();
         for (int i = lineage.size() - 1; i >= 0 && lineage.get(i).backup().position() + 1 >= store.first(); i--) {

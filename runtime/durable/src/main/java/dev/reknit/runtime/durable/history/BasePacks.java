@@ -39,10 +39,12 @@ final class BasePacks {
         return packs.position();
     }
 
+    /** Returns whether the store has packs, or its journal says that it had. */
     boolean isAny() {
         return finder.isAny();
     }
 
+    /** Returns the objects that were in use at the compaction, by their ids in the journal. */
     Map<Long, Identity> names() {
         return packs.names(store);
     }
@@ -85,7 +87,7 @@ final class BasePacks {
 
     /** Returns the objects of intact blocks, lazily and in order. */
     Stream<PackedObject> intact() {
-        PackCursor all = new PackCursor(packs.all(), range -> {});
+        PackCursor all = new PackCursor(packs.all(), damagedRange -> {});
         return Stream.iterate(all.next(), Objects::nonNull, any -> all.next())
                 .filter(each -> !each.isTombstone())
                 .map(each -> Objects.requireNonNull(each.decode()));

@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats erasures in a store that was assembled from older copies, which still contained the erased objects. The
- * journal identifies those objects only by their {@linkplain JournalRecord.Erasure numbers}. An instance is used once,
- * on a store that is not open.
+ * journal identifies those objects only by their ids, called {@linkplain JournalRecord.Erasure numbers}. An instance is
+ * used once, on a store that is not open.
  */
 public final class ErasedObjects {
-    /** The positions of the tombstones, keyed by the numbers of the erased objects. */
-    private final Map<Long, Long> numbers = new HashMap<>();
+    /** The positions of the tombstones (the records of the removals), keyed by the numbers of the erased objects. */
+    private final Map<Long, Long> tombstonesByNumber = new HashMap<>();
 
-    private final Map<Identity, Long> identities = new HashMap<>();
-    private final Set<Identity> packed = new HashSet<>();
-    private final Set<Long> seen = new HashSet<>();
+    private final Map<Identity, Long> tombstonesByIdentity = new HashMap<>();
+    private final Set<Identity> inPacks = new HashSet<>();
+    private final Set<Long> withRemains = new HashSet<>();
     private long lastUnnumbered;
 
     private ErasedObjects() {}
@@ -48,12 +48,13 @@ public final class ErasedObjects {
         ErasedObjects erased = new ErasedObjects();
         try (StoreView view = StoreView.of(ForwardingFolder.borrow(folder), keys)) {
             view.read(view.first(), JournalRecord.reader(erased::noteErasure));
-            if (!erased.numbers.isEmpty()) {
+            if (!erased.tombstonesByNumber.isEmpty()) {
                 erased.findRemains(view);
             }
         }
-        if (!erased.seen.isEmpty()) {
-            StoreFiles.erase(folder, 0, keys, RecordErasure.ofObjects(erased.identities, erased.numbers));
+        if (!erased.withRemains.isEmpty()) {
+            StoreFiles.erase(
+                    folder, 0, keys, RecordErasure.ofObjects(erased.tombstonesByIdentity, erased.tombstonesByNumber));
             try (FolderStore store =
                     FolderStore.open(ForwardingFolder.borrow(folder), StoreFiles.settings(folder, keys))) {
                 erased.eraseFiles(store);
@@ -64,56 +65,60 @@ public final class ErasedObjects {
 
     private void noteErasure(JournalRecord record) {
         if (record instanceof JournalRecord.Erasure erasure) {
-            numbers.putAll(erasure.tombstones());
-            lastUnnumbered = Math.max(lastUnnumbered, Objects.requireNonNullElse(numbers.remove(0L), 0L));
+            tombstonesByNumber.putAll(erasure.tombstones());
+            // The key 0 stands for an object that had no number.
+            lastUnnumbered = Math.max(lastUnnumbered, Objects.requireNonNullElse(tombstonesByNumber.remove(0L), 0L));
         }
     }
 
     private void findRemains(Store store) {
         StoreIndex index = new StoreIndex(store)
-                .build(file -> note(file.header().number(), file.owner()), JournalRecord.reader(this::noteRecord));
+                .build(
+                        file -> noteIfErased(file.header().number(), file.owner()),
+                        JournalRecord.reader(this::noteRecord));
         index.leases().current().forEachIntact(each -> {
-            if (note(each.number(), each.identity())) {
-                packed.add(each.identity());
+            if (noteIfErased(each.number(), each.identity())) {
+                inPacks.add(each.identity());
             }
         });
     }
 
     private void noteRecord(JournalRecord record) {
-        if (record instanceof JournalRecord.Declared declared && numbers.containsKey(declared.object())) {
+        if (record instanceof JournalRecord.Declared declared && tombstonesByNumber.containsKey(declared.object())) {
             Declaration declaration = declared.declaration();
-            note(declared.object(), new Identity(declaration.name(), declaration.key()));
-        } else if (record instanceof JournalRecord.OfObject own && numbers.containsKey(own.object())) {
-            seen.add(own.object());
+            noteIfErased(declared.object(), new Identity(declaration.name(), declaration.key()));
+        } else if (record instanceof JournalRecord.OfObject own && tombstonesByNumber.containsKey(own.object())) {
+            withRemains.add(own.object());
         } else if (record instanceof JournalRecord.Commit redo) {
             redo.commit().sections().stream()
-                    .filter(each -> each.isInline() && numbers.containsKey(each.object()))
-                    .forEach(each -> seen.add(each.object()));
+                    .filter(each -> each.isInline() && tombstonesByNumber.containsKey(each.object()))
+                    .forEach(each -> withRemains.add(each.object()));
         }
         for (DirectoryItem each : DirectoryItem.in(record)) {
             if (each.entry() != null) {
-                note(each.entry().number(), each.identity());
+                noteIfErased(each.entry().number(), each.identity());
             }
         }
     }
 
-    /** Returns whether the number is that of an erased object. */
-    private boolean note(long number, Identity identity) {
-        Long tombstone = numbers.get(number);
+    /** Notes that data of an object remains, if that object was erased. Returns whether it was. */
+    private boolean noteIfErased(long number, Identity identity) {
+        Long tombstone = tombstonesByNumber.get(number);
         if (tombstone != null) {
-            seen.add(number);
-            identities.merge(identity, tombstone, Math::max);
+            withRemains.add(number);
+            tombstonesByIdentity.merge(identity, tombstone, Math::max);
         }
         return tombstone != null;
     }
 
     private void eraseFiles(Store store) {
         StoreIndex index = new StoreIndex(store).build(file -> {}, (position, type, data) -> {});
-        identities.forEach((identity, tombstone) -> index.discard(index.files().takeBefore(identity, tombstone)));
+        tombstonesByIdentity.forEach(
+                (identity, tombstone) -> index.discard(index.files().takeBefore(identity, tombstone)));
         Packs before = index.leases().current();
         Map<Long, Identity> names = new HashMap<>(before.names(store));
-        if (names.keySet().removeAll(numbers.keySet()) || !packed.isEmpty()) {
-            PackErasure.rewrite(store, before, packed, names, index::open).announce(store);
+        if (names.keySet().removeAll(tombstonesByNumber.keySet()) || !inPacks.isEmpty()) {
+            PackErasure.rewrite(store, before, inPacks, names, index::open).announce(store);
             before.snapshots().forEach(index::discard);
         }
         index.deleteObsolete();

@@ -18,40 +18,43 @@ import java.util.TreeMap;
  */
 final class JoinedFolder extends ReadFolder {
     private final Folder backups;
-    private final SortedMap<String, Folder> places;
+    private final SortedMap<String, Folder> folderByFile;
 
-    private JoinedFolder(Folder backups, SortedMap<String, Folder> places) {
+    private JoinedFolder(Folder backups, SortedMap<String, Folder> folderByFile) {
         this.backups = backups;
-        this.places = places;
+        this.folderByFile = folderByFile;
     }
 
-    /** Continues the files for a moment with the journal and the checkpoints of a later state. */
+    /** Adds the journal segments and the checkpoints of a later copy to the files from the backups. */
     static StoreState join(StoreState state, Folder later) throws IOException {
         SortedMap<String, Folder> files = new TreeMap<>();
         state.files().list().forEach(each -> files.put(each, state.files()));
-        String last = files.keySet().stream().filter(StoreLayout::isSegment).reduce("", (one, next) -> next);
-        SortedMap<String, Folder> history = new TreeMap<>();
-        state.history().list().forEach(each -> history.put(each, state.history()));
+        String lastSegment =
+                files.keySet().stream().filter(StoreLayout::isSegment).reduce("", (one, next) -> next);
+        SortedMap<String, Folder> withLaterCheckpoints = new TreeMap<>();
+        state.history().list().forEach(each -> withLaterCheckpoints.put(each, state.history()));
         for (String each : later.list()) {
-            if (StoreLayout.isSegment(each) && each.compareTo(last) >= 0) {
+            if (StoreLayout.isSegment(each) && each.compareTo(lastSegment) >= 0) {
                 files.put(each, later);
             } else if (StoreLayout.isData(each) && !StoreLayout.isSegment(each)) {
-                history.put(each, later);
+                withLaterCheckpoints.put(each, later);
             }
         }
-        history.putAll(files);
+        withLaterCheckpoints.putAll(files);
         return new StoreState(
-                state.base(), new JoinedFolder(state.files(), files), new JoinedFolder(state.files(), history));
+                state.base(),
+                new JoinedFolder(state.files(), files),
+                new JoinedFolder(state.files(), withLaterCheckpoints));
     }
 
     @Override
     public List<String> list() {
-        return new ArrayList<>(places.keySet());
+        return new ArrayList<>(folderByFile.keySet());
     }
 
     @Override
     public DataFile open(String name) throws IOException {
-        Folder place = places.get(name);
+        Folder place = folderByFile.get(name);
         if (place == null) {
             throw new NoSuchFileException(name);
         }

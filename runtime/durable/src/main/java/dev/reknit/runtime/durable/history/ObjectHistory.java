@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The locations of one object's saved states in a {@link Timeline}. Applies the rules of recovery to select the
- * checkpoints and records that make up its state at a point in time.
+ * checkpoints and records that make up its state at a point in time. A <i>logged state</i> is a redo record or a
+ * checkpoint in the journal. The object's <i>number</i> is its id in the journal; it gets a new one each time it is
+ * created.
  */
 public final class ObjectHistory {
     private Identity identity;
@@ -30,12 +32,12 @@ public final class ObjectHistory {
     // A timeline has an instance for each object in the journal, so rarely used collections are created on demand.
     private Set<Identity> names;
     private final NavigableSet<Long> numbers = new TreeSet<>();
-    private final NavigableSet<Long> births = new TreeSet<>();
+    private final NavigableSet<Long> creations = new TreeSet<>();
 
     /** The position of the first command, by the number that the object had then. */
     private NavigableMap<Long, Long> firstCalls = Collections.emptyNavigableMap();
 
-    private final NavigableSet<Long> ends = new TreeSet<>();
+    private final NavigableSet<Long> removals = new TreeSet<>();
     private NavigableMap<Long, StoredCheckpoint> files = Collections.emptyNavigableMap();
 
     /**
@@ -44,7 +46,8 @@ public final class ObjectHistory {
      */
     private final NavigableMap<Long, Logged> logged = new TreeMap<>();
 
-    private NavigableMap<Long, CheckpointDirectory.Entry> entries = Collections.emptyNavigableMap();
+    private NavigableMap<Long, CheckpointDirectory.Entry> directoryEntries = Collections.emptyNavigableMap();
+    /** The positions of abort records, by the position of the record that each cancels. */
     private NavigableMap<Long, Long> aborted = Collections.emptyNavigableMap();
 
     /** The commit positions of atomic calls whose checkpoints were pruned, by the last position of the checkpoint. */
@@ -59,8 +62,8 @@ public final class ObjectHistory {
     /**
      * A checkpoint that occupies a range of positions in the journal.
      *
-     * @param base the base in its header
-     * @param counts the position from which it is valid; unreachable while its transaction is undecided
+     * @param base the position of the state that it builds on; 0 if it is a full state
+     * @param counts the position from which it is valid; {@link Long#MAX_VALUE} while its transaction is undecided
      */
     public record Logged(long first, long last, long base, boolean isCopy, long counts) {}
 
@@ -150,8 +153,8 @@ public final class ObjectHistory {
         return map.isEmpty() ? new TreeMap<>() : map;
     }
 
-    void born(long position) {
-        births.add(position);
+    void createdAt(long position) {
+        creations.add(position);
     }
 
     void called(long number, long position) {
@@ -166,8 +169,8 @@ public final class ObjectHistory {
 
     /** Returns the object's number at its last creation up to a position; 0 if the journal has no such creation. */
     public long createdAs(long last) {
-        Long birth = births.floor(last);
-        return birth == null || birth < beginning(last) ? 0 : birth;
+        Long creation = creations.floor(last);
+        return creation == null || creation < lastRemovalUpTo(last) ? 0 : creation;
     }
 
     void add(StoredCheckpoint file) {
@@ -179,7 +182,7 @@ public final class ObjectHistory {
         logged.put(checkpoint.last(), checkpoint);
     }
 
-    /** Adds a checkpoint that was carried in a pack. Packs carry only committed checkpoints. */
+    /** Adds a logged state that compaction has copied into a pack. It copies only committed ones. */
     void addCarried(Logged checkpoint) {
         long last = checkpoint.last();
         logged.putIfAbsent(
@@ -192,6 +195,7 @@ public final class ObjectHistory {
                         decisions.getOrDefault(last, last)));
     }
 
+    /** Notes that the record at {@code position} commits the logged state that ends at {@code checkpoint}. */
     void decided(long checkpoint, long position) {
         Logged it = logged.get(checkpoint);
         if (it != null) {
@@ -202,18 +206,18 @@ public final class ObjectHistory {
         }
     }
 
-    void aborted(long entry, long mark) {
+    void aborted(long entry, long abortPosition) {
         aborted = writable(aborted);
-        aborted.put(entry, mark);
+        aborted.put(entry, abortPosition);
     }
 
     /** Adds an entry of the checkpoint directory; null marks a removal of the object. */
     void entered(long position, CheckpointDirectory.@Nullable Entry entry) {
         if (entry == null) {
-            ends.add(position);
+            removals.add(position);
         } else {
-            entries = writable(entries);
-            entries.put(position, entry);
+            directoryEntries = writable(directoryEntries);
+            directoryEntries.put(position, entry);
         }
     }
 
@@ -226,86 +230,89 @@ public final class ObjectHistory {
         files = writable(files);
         files.putAll(renamed.files);
         logged.putAll(renamed.logged);
-        entries = writable(entries);
-        entries.putAll(renamed.entries);
+        directoryEntries = writable(directoryEntries);
+        directoryEntries.putAll(renamed.directoryEntries);
         aborted = writable(aborted);
         aborted.putAll(renamed.aborted);
         decisions = writable(decisions);
         decisions.putAll(renamed.decisions);
         firstCalls = writable(firstCalls);
         firstCalls.putAll(renamed.firstCalls);
-        births.addAll(renamed.births);
+        creations.addAll(renamed.creations);
         journalBytes += renamed.journalBytes;
         lastRecord = Math.max(lastRecord, renamed.lastRecord);
-        ends.addAll(renamed.ends);
+        removals.addAll(renamed.removals);
     }
 
     /** Returns the checkpoint files that are obsolete at a position, because they precede a removal of the object. */
     public List<StoredCheckpoint> obsoleteAt(long last) {
         return files.values().stream()
-                .filter(each -> each.position() < beginning(last))
+                .filter(each -> each.position() < lastRemovalUpTo(last))
                 .toList();
     }
 
     /** Returns whether the journal has a removal of the object up to a position. */
     public boolean isRemovedBy(long last) {
-        return ends.floor(last) != null;
+        return removals.floor(last) != null;
     }
 
     boolean isRemovedAfter(long position) {
-        return ends.higher(position) != null;
+        return removals.higher(position) != null;
     }
 
     /** Returns the position of the object's last tombstone up to a position; 0 if there is none. */
-    long beginning(long last) {
-        return Objects.requireNonNullElse(ends.floor(last), 0L);
+    long lastRemovalUpTo(long last) {
+        return Objects.requireNonNullElse(removals.floor(last), 0L);
     }
 
     /**
      * Returns the recipe for the object's state, starting from its entry in a pack.
      *
      * @param last the last journal position to include
-     * @param counts tests whether a checkpoint file is not later than the requested point in time
+     * @param includesFile tests whether a checkpoint file is not later than the requested point in time
      * @return null if the entry has later changes, the object was removed by then, or the entry's file is missing
      */
     @Nullable
-    Recipe fromPack(PackedObject packed, long last, Predicate<Snapshot> counts) {
-        long from = beginning(last);
-        // The image may include an atomic call that was committed after the position of the pack.
+    Recipe fromPack(PackedObject packed, long last, Predicate<Snapshot> includesFile) {
+        long from = lastRemovalUpTo(last);
+        // The pack's state may include an atomic call that was committed after the position of the pack.
         Logged merged = logged.get(packed.floor());
         long committed =
                 merged != null && packed.image() != null ? merged.counts() : decisions.getOrDefault(packed.floor(), 0L);
         if (from > packed.last() || last < Math.max(packed.last(), committed)) {
             return null;
         }
-        RecoveryRule.Base base = base(packed, from, last, counts);
-        return base.isSufficient(() -> false) ? recipe(base, true, last, counts, 0) : null;
+        RecoveryRule.Base base = base(packed, from, last, includesFile);
+        return base.isSufficient(() -> false)
+                ? recipe(base, /* hasBase= */ true, last, includesFile, /* recordsFrom= */ 0)
+                : null;
     }
 
     /**
-     * Returns the recipe for the object's state from files and the log alone.
+     * Returns the recipe for the object's state from files and the journal alone.
      *
-     * @param logFrom the position at which the log begins
-     * @param compacted the position up to which the log may lack records of this object, even after one of its files
+     * @param logFrom the position at which the journal begins
+     * @param compacted the position up to which the journal may lack records of this object, even after one of its
+     *     files
      */
-    Recipe fromLog(long last, Predicate<Snapshot> counts, long logFrom, long compacted) {
-        long from = beginning(last);
-        RecoveryRule.Base base = base(null, from, last, counts);
-        boolean hasBase = base.isSufficient(() -> hasBeginning(from, logFrom))
+    Recipe fromLog(long last, Predicate<Snapshot> includesFile, long logFrom, long compacted) {
+        long from = lastRemovalUpTo(last);
+        RecoveryRule.Base base = base(null, from, last, includesFile);
+        boolean hasBase = base.isSufficient(() -> journalHasCreation(from, logFrom))
                 && (!base.hasState() || base.position() >= Math.min(compacted, last));
-        return recipe(base, hasBase, last, counts, logFrom);
+        return recipe(base, hasBase, last, includesFile, logFrom);
     }
 
     private Recipe recipe(
-            RecoveryRule.Base base, boolean hasBase, long last, Predicate<Snapshot> counts, long recordsFrom) {
-        long from = beginning(last);
+            RecoveryRule.Base base, boolean hasBase, long last, Predicate<Snapshot> includesFile, long recordsFrom) {
+        long from = lastRemovalUpTo(last);
         PackedObject packed = base.packed();
         long position = base.hasState() ? base.position() : from;
         boolean isKnown = hasBase;
         long certainUntil = position;
         List<Logged> used = new ArrayList<>();
         for (Logged each : logged.subMap(position, false, last, true).values()) {
-            if (each.first() < recordsFrom || each.counts() > last || !isTrue(each.last(), last)) {
+            if (each.first() < recordsFrom || each.counts() > last || !hasNoAbortedChanges(each.last(), last)) {
                 continue;
             }
             RecoveryRule.Step step = RecoveryRule.Step.of(each.base(), position);
@@ -325,8 +332,8 @@ public final class ObjectHistory {
                 || base.hasState()
                 || position > from
                 || firstCalls.values().stream().anyMatch(each -> each >= from && each <= last)
-                || entries.subMap(from, true, last, true).values().stream()
-                        .anyMatch(each -> !isOfLaterFile(each, counts));
+                || directoryEntries.subMap(from, true, last, true).values().stream()
+                        .anyMatch(each -> !isOfLaterFile(each, includesFile));
         StoredCheckpoint file = base.file();
         long newestFile = file != null ? file.number() : packed == null ? 0 : packed.file();
         return new Recipe(
@@ -336,18 +343,21 @@ public final class ObjectHistory {
                 position,
                 last,
                 isKnown,
-                missesNoFile(newestFile, certainUntil, last, counts),
+                missesNoFile(newestFile, certainUntil, last, includesFile),
                 exists);
     }
 
-    private RecoveryRule.Base base(@Nullable PackedObject packed, long from, long last, Predicate<Snapshot> counts) {
+    private RecoveryRule.Base base(
+            @Nullable PackedObject packed, long from, long last, Predicate<Snapshot> includesFile) {
         List<StoredCheckpoint> sinceCreation = files.descendingMap().values().stream()
                 .filter(each -> each.position() >= from)
                 .toList();
         return RecoveryRule.base(
                 sinceCreation,
                 packed,
-                each -> each.position() <= last && counts.test(each.snapshot()) && isTrue(each.position(), last),
+                each -> each.position() <= last
+                        && includesFile.test(each.snapshot())
+                        && hasNoAbortedChanges(each.position(), last),
                 any -> true);
     }
 
@@ -355,42 +365,43 @@ public final class ObjectHistory {
      * Returns whether a directory entry belongs to a later point in time. An entry has no timestamp, so its oldest
      * checkpoint file decides.
      */
-    private boolean isOfLaterFile(CheckpointDirectory.Entry entry, Predicate<Snapshot> counts) {
+    private boolean isOfLaterFile(CheckpointDirectory.Entry entry, Predicate<Snapshot> includesFile) {
         StoredCheckpoint oldest = entry.checkpoints().isEmpty()
                 ? null
                 : files.get(entry.checkpoints().get(0));
-        return oldest != null && !counts.test(oldest.snapshot());
+        return oldest != null && !includesFile.test(oldest.snapshot());
     }
 
-    private boolean isTrue(long position, long last) {
-        return aborted.headMap(position, true).values().stream().noneMatch(mark -> mark > position && mark <= last);
+    private boolean hasNoAbortedChanges(long position, long last) {
+        return aborted.headMap(position, true).values().stream()
+                .noneMatch(abortPosition -> abortPosition > position && abortPosition <= last);
     }
 
-    private boolean hasBeginning(long from, long logFrom) {
+    private boolean journalHasCreation(long from, long logFrom) {
         return from > 0
                 || logFrom == 1
-                || (!births.isEmpty()
-                        && ends.lower(births.first()) == null
-                        && (entries.isEmpty()
-                                || births.contains(
-                                        entries.firstEntry().getValue().number())));
+                || (!creations.isEmpty()
+                        && removals.lower(creations.first()) == null
+                        && (directoryEntries.isEmpty()
+                                || creations.contains(
+                                        directoryEntries.firstEntry().getValue().number())));
     }
 
     /**
      * Returns whether each checkpoint file that the journal names between two positions has a copy in the journal, or
      * is known to belong to a later point in time.
      */
-    private boolean missesNoFile(long newestFile, long after, long last, Predicate<Snapshot> counts) {
-        Map.Entry<Long, CheckpointDirectory.Entry> before = entries.floorEntry(after);
+    private boolean missesNoFile(long newestFile, long after, long last, Predicate<Snapshot> includesFile) {
+        Map.Entry<Long, CheckpointDirectory.Entry> before = directoryEntries.floorEntry(after);
         long newest =
                 Math.max(newestFile, before == null ? 0 : before.getValue().newest());
         long since = before == null ? 0 : before.getKey();
         for (Map.Entry<Long, CheckpointDirectory.Entry> each :
-                entries.subMap(after, false, last, true).entrySet()) {
+                directoryEntries.subMap(after, false, last, true).entrySet()) {
             long number = each.getValue().newest();
             StoredCheckpoint file = files.get(number);
             if (number > newest
-                    && (file == null || counts.test(file.snapshot()))
+                    && (file == null || includesFile.test(file.snapshot()))
                     && logged.subMap(since, each.getKey()).values().stream().noneMatch(Logged::isCopy)) {
                 return false;
             }

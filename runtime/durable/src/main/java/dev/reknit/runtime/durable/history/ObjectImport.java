@@ -54,24 +54,25 @@ public final class ObjectImport {
     /** The position at which the journal ended before an interrupted import began. */
     private final long begunAt;
 
-    /** The task of the interrupted import; null if there is none. */
-    private final @Nullable String begun;
+    /** The object and the moment of the interrupted import, as text; null if there is none. */
+    private final @Nullable String interruptedTask;
 
     public ObjectImport(UnfinishedRestore folder, @Nullable KeyProvider keys, Moment moment) throws IOException {
         this.folder = folder;
         this.keys = keys;
         this.moment = moment;
+        // An interrupted import leaves the note "<position> <task>"; a restore of the whole store, an empty one.
         String note = folder.note();
         if (note != null && note.isEmpty()) {
             throw interrupted("the whole store");
         }
         begunAt = note == null ? 0 : Long.parseLong(note.substring(0, note.indexOf(' ')));
-        begun = note == null ? null : note.substring(note.indexOf(' ') + 1);
+        interruptedTask = note == null ? null : note.substring(note.indexOf(' ') + 1);
     }
 
     /** Returns whether the folder contains nothing but an interrupted import. */
     public boolean wasNew() {
-        return begun != null && begunAt == 0;
+        return interruptedTask != null && begunAt == 0;
     }
 
     /**
@@ -79,7 +80,7 @@ public final class ObjectImport {
      * if there is no such import.
      */
     public List<Identity> finishWritten(Predicate<Identity> wanted) throws IOException {
-        if (begun == null) {
+        if (interruptedTask == null) {
             return List.of();
         }
         List<Identity> found;
@@ -93,12 +94,12 @@ public final class ObjectImport {
             if (!isWritten.get()) {
                 return List.of();
             }
-            found = now(store).objects().stream()
+            found = currentTimeline(store).objects().stream()
                     .map(ObjectHistory::identity)
-                    .filter(wanted.and(each -> task(each).equals(begun)))
+                    .filter(wanted.and(each -> task(each).equals(interruptedTask)))
                     .toList();
             if (found.isEmpty()) {
-                throw interrupted(begun);
+                throw interrupted(interruptedTask);
             }
             deleteObsolete(store);
         }
@@ -106,20 +107,23 @@ public final class ObjectImport {
         return found;
     }
 
-    /** Writes the state of an object, followed by the states of its partners. */
+    /**
+     * Writes the state of an object, followed by the states of those that are rolled back with it because they shared a
+     * transaction. If {@code isNew}, the folder is emptied first.
+     */
     public void write(List<PastState> states, FolderStoreSettings settings, boolean isNew) throws IOException {
         String task = task(states.get(0).object().identity());
         if (isNew) {
             folder.begin("0 " + task);
             folder.clear();
-        } else if (begun != null && !begun.equals(task)) {
-            throw interrupted(begun);
+        } else if (interruptedTask != null && !interruptedTask.equals(task)) {
+            throw interrupted(interruptedTask);
         }
         try (FolderStore store = FolderStore.open(folder, settings)) {
             if (!isNew) {
                 folder.begin(Math.max(1, store.durable()) + " " + task);
             }
-            unit(
+            appendUnit(
                     store,
                     BEGINS,
                     states.stream()
@@ -128,7 +132,7 @@ public final class ObjectImport {
                                     new UnitRecord.Part(each.object().numbers().last(), 0))
                             .toList());
             states.forEach(each -> write(store, each));
-            unit(store, ENDS, List.of());
+            appendUnit(store, ENDS, List.of());
             deleteObsolete(store);
         }
         folder.finish();
@@ -143,7 +147,7 @@ public final class ObjectImport {
                 "The object", "a restore of " + task + " into " + folder + " was interrupted. Run that again first");
     }
 
-    private static void unit(Store store, String name, List<UnitRecord.Part> parts) {
+    private static void appendUnit(Store store, String name, List<UnitRecord.Part> parts) {
         long unused = store.append(RecordType.UNIT, unit(name, parts)::write, Durability.SYNC);
     }
 
@@ -160,6 +164,7 @@ public final class ObjectImport {
     /** Removes an object, and creates it again with a state. */
     static void write(Store store, PastState state) {
         Identity identity = state.object().identity();
+        // Record the removal, then declare the object again, which gives it a new number (its id in the journal).
         CheckpointDirectory.giveUp(store, List.copyOf(state.object().names()));
         Journal journal = new Journal(store, new LogIndex(), identity.name(), identity.key(), NO_METHODS);
         long number = journal.declared();
@@ -177,17 +182,17 @@ public final class ObjectImport {
     /** Appends the commands of a state under a new number, and returns the last position; 0 if there are none. */
     static long appendCalls(Store store, Journal journal, long number, PastState state) {
         Identity identity = state.object().identity();
-        Map<Long, Long> moved = new HashMap<>();
+        Map<Long, Long> newPositions = new HashMap<>();
         long[] last = {0};
         state.calls((position, type, data) -> {
             if (!(JournalRecord.read(position, type, data) instanceof JournalRecord.Abort abort)) {
-                data.position(Long.BYTES);
+                data.position(Long.BYTES); // Skips the object's old number.
                 last[0] = store.append(
                         type, to -> copy(type, data.duplicate(), identity, to.putLong(number)), Durability.ASYNC);
-                moved.put(position, last[0]);
+                newPositions.put(position, last[0]);
                 return;
             }
-            Long call = moved.get(abort.target());
+            Long call = newPositions.get(abort.target());
             if (call != null) {
                 last[0] = journal.abort(call);
             }
@@ -200,12 +205,13 @@ public final class ObjectImport {
      */
     private static void checkpoint(Store store, Journal journal, CheckpointHeader header, PastState state) {
         List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
-        List<byte[]> records = new ArrayList<>(List.of(CheckpointStamp.now(true).behind(header)));
+        List<byte[]> records =
+                new ArrayList<>(List.of(CheckpointStamp.now(/* isCopy= */ true).behind(header)));
         state.values((type, bytes) -> {
             types.add(type);
             records.add(bytes);
         });
-        store.writeSnapshot(journal.checkpoint(types, records, false), file -> {
+        store.writeSnapshot(journal.checkpoint(types, records, /* ofUnit= */ false), file -> {
             file.add(CheckpointHeader.TYPE, header::write);
             state.values((type, bytes) -> file.add(type, to -> to.put(bytes)));
         });
@@ -215,20 +221,20 @@ public final class ObjectImport {
     private static void copy(int type, ByteBuffer from, Identity identity, ByteBuffer to) {
         if (type == RecordType.DECLARATION) {
             to.put(from.get());
-            String unused = Identity.text(from);
+            String unused = Identity.text(from); // Skips the old name.
             Identity.putText(to, identity.name());
         }
         to.put(from);
     }
 
     static void deleteObsolete(Store store) {
-        now(store)
+        currentTimeline(store)
                 .objects()
                 .forEach(object ->
                         object.obsoleteAt(store.durable()).forEach(each -> store.deleteSnapshot(each.snapshot())));
     }
 
-    static Timeline now(Store store) {
+    static Timeline currentTimeline(Store store) {
         return new Timeline(List.of(store), NOW, Set.of(), 0);
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Restores each object of a store that has lost files or records to the last state that the remaining data proves.
  * Objects that have lost nothing are not touched. For one use, on a store whose remaining files are intact and that no
- * application has open. The salvage is not atomic, so the caller stages it.
+ * application has open. The salvage is not atomic, so the caller must stage its writes.
  *
  * <p>An object's history breaks where a commit builds on a missing state, or where the hash of its commands jumps
  * across lost records. The object is rewritten with its state before the break. A transaction after the break cannot be
@@ -44,7 +44,7 @@ public final class ObjectSalvage {
     private final Map<Identity, ObjectHistory.@Nullable Recipe> rewritten = new TreeMap<>(Identity.ORDER);
 
     /** The objects that are affected by lost records, each with the last position that is still valid for it. */
-    private final Map<ObjectHistory, Long> cuts = new HashMap<>();
+    private final Map<ObjectHistory, Long> validUpTo = new HashMap<>();
 
     private final NavigableMap<Identity, String> losses = new TreeMap<>(Identity.ORDER);
 
@@ -58,7 +58,7 @@ public final class ObjectSalvage {
 
     private ObjectSalvage(Store store) {
         this.store = store;
-        this.timeline = ObjectImport.now(store);
+        this.timeline = ObjectImport.currentTimeline(store);
         this.lostRecords = new TreeMap<>(timeline.lostRecords());
         lostRecords.values().removeIf(each -> each <= timeline.packedUpTo());
     }
@@ -81,12 +81,13 @@ public final class ObjectSalvage {
         return salvage.write();
     }
 
+    /** Decides whether to rewrite an object. Adds it to {@code withCalls} if its commands must be checked too. */
     private void check(
             Identity identity, boolean isUnrecoverable, boolean missesFile, List<ObjectHistory.Recipe> withCalls) {
-        ObjectHistory.Recipe recipe = timeline.of(identity, timeline.last(), any -> true);
+        ObjectHistory.Recipe recipe = timeline.of(identity, timeline.last(), anyFile -> true);
         ObjectHistory.Recipe usable = upToBreak(recipe, isUnrecoverable || missesFile);
         if (usable.last() < recipe.last()) {
-            cut(usable, "loses its changes from position " + (usable.last() + 1) + " to " + recipe.position());
+            planRewrite(usable, "loses its changes from position " + (usable.last() + 1) + " to " + recipe.position());
         } else if (isUnrecoverable) {
             rewritten.put(identity, recipe);
         }
@@ -96,7 +97,7 @@ public final class ObjectSalvage {
         }
         if (rewritten.containsKey(identity)
                 && !usable.hasCheckpoint()
-                && !timeline.of(identity, usable.last(), any -> true).isKnown()) {
+                && !timeline.of(identity, usable.last(), anyFile -> true).isKnown()) {
             rewritten.put(identity, null);
         } else if (recipe.object().hasCalls() && isLostBetween(usable.position(), usable.last() + 1)) {
             withCalls.add(usable);
@@ -107,7 +108,7 @@ public final class ObjectSalvage {
     private ObjectHistory.Recipe upToBreak(ObjectHistory.Recipe recipe, boolean isSuspect) {
         long reached = recipe.base().hasState()
                 ? recipe.base().position()
-                : recipe.object().beginning(recipe.last());
+                : recipe.object().lastRemovalUpTo(recipe.last());
         for (int i = 0; i < recipe.logged().size(); i++) {
             ObjectHistory.Logged each = recipe.logged().get(i);
             // Recovery skips a logged state whose base is missing, unless the logged state is a commit.
@@ -117,10 +118,13 @@ public final class ObjectSalvage {
                     isLostBetween(each.first(), each.last()) || (isGap && isLostBetween(reached, each.base() + 1));
             if (missesRecords || (isGap && (isCommit || isSuspect))) {
                 if (missesRecords) {
-                    cuts.put(recipe.object(), each.first() - 1);
+                    validUpTo.put(recipe.object(), each.first() - 1);
                 }
+                // If the full state at the start is itself incomplete, fall back on the states before it.
                 return i == 0 && each.base() == 0
-                        ? upToBreak(timeline.of(recipe.object().identity(), each.first() - 1, any -> true), true)
+                        ? upToBreak(
+                                timeline.of(recipe.object().identity(), each.first() - 1, anyFile -> true),
+                                /* isSuspect= */ true)
                         : recipe.upTo(i, reached, each.first() - 1);
             }
             reached = isGap ? reached : each.last();
@@ -138,8 +142,8 @@ public final class ObjectSalvage {
         CallChain chain = new CallChain(recipe.position(), header == null ? 0 : header.hash());
         state.calls(JournalRecord.reader(chain::add));
         if (chain.brokenAt != UNBROKEN) {
-            cuts.put(recipe.object(), chain.brokenAt - 1);
-            cut(
+            validUpTo.put(recipe.object(), chain.brokenAt - 1);
+            planRewrite(
                     recipe.upTo(recipe.logged().size(), recipe.position(), chain.brokenAt - 1),
                     "loses its calls from position " + chain.brokenAt + " to " + chain.position);
         }
@@ -170,7 +174,7 @@ public final class ObjectSalvage {
         }
     }
 
-    private void cut(ObjectHistory.Recipe usable, String loss) {
+    private void planRewrite(ObjectHistory.Recipe usable, String loss) {
         rewritten.put(usable.object().identity(), usable);
         losses.put(usable.object().identity(), loss);
     }
@@ -180,20 +184,20 @@ public final class ObjectSalvage {
      * rollback starts at the transaction that causes it.
      */
     private void rollBackPartners() {
-        if (cuts.isEmpty()) {
+        if (validUpTo.isEmpty()) {
             return;
         }
-        timeline.forEachTransaction(Collections.min(cuts.values()), (position, objects) -> {
-            if (objects.stream().noneMatch(each -> cuts.getOrDefault(each, UNBROKEN) < position)) {
+        timeline.forEachTransaction(Collections.min(validUpTo.values()), (position, objects) -> {
+            if (objects.stream().noneMatch(each -> validUpTo.getOrDefault(each, UNBROKEN) < position)) {
                 return;
             }
             for (ObjectHistory each : objects) {
                 // An object that was removed since stays removed.
-                if (cuts.getOrDefault(each, UNBROKEN) >= position && !each.isRemovedAfter(position)) {
-                    ObjectHistory.Recipe before = timeline.of(each.identity(), position - 1, any -> true);
+                if (validUpTo.getOrDefault(each, UNBROKEN) >= position && !each.isRemovedAfter(position)) {
+                    ObjectHistory.Recipe before = timeline.of(each.identity(), position - 1, anyFile -> true);
                     if (before.isKnown()) {
-                        cuts.put(each, position - 1);
-                        cut(
+                        validUpTo.put(each, position - 1);
+                        planRewrite(
                                 before,
                                 "loses its changes from position " + position
                                         + " on, where it shared a transaction that is lost");

@@ -15,12 +15,15 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A past state of an object, in memory and still encoded: the records of its objects, and the commands after them. */
+/**
+ * A past state of an object, in memory and still encoded: its saved values, and the commands logged after them. {@link
+ * Timeline#load} fills it from checkpoint files, a pack and the journal, as its recipe prescribes.
+ */
 public final class PastState {
     private final ObjectHistory.Recipe recipe;
 
-    /** The logged states that the recipe includes and that are not read yet. */
-    private final Deque<ObjectHistory.Logged> ahead;
+    /** The redo records and checkpoints in the journal that the recipe includes and that are not read yet. */
+    private final Deque<ObjectHistory.Logged> unread;
 
     private final LoggedState.Parts parts = new LoggedState.Parts();
     private final List<Value> values = new ArrayList<>();
@@ -34,7 +37,7 @@ public final class PastState {
 
     PastState(ObjectHistory.Recipe recipe) {
         this.recipe = recipe;
-        this.ahead = new ArrayDeque<>(recipe.logged());
+        this.unread = new ArrayDeque<>(recipe.logged());
         PackedObject.Image image = recipe.base().image();
         if (image != null) {
             header = new CheckpointHeader(recipe.object().identity(), 0, image.hash(), image.root(), 0, false, 0, 0);
@@ -43,8 +46,8 @@ public final class PastState {
     }
 
     /** Reads a record of one of the checkpoint files. The files are read oldest first. */
-    void readFile(long number, int type, ByteBuffer data) {
-        if (number == 1) {
+    void readFile(long recordNumber, int type, ByteBuffer data) {
+        if (recordNumber == 1) {
             header = CheckpointHeader.read(data);
         } else {
             add(type, JournalRecord.bytes(data));
@@ -79,7 +82,7 @@ public final class PastState {
             if (position > recipe.position() && position <= recipe.last()) {
                 commands.add(new Command(position, type, ByteBuffer.wrap(JournalRecord.bytes(data))));
             }
-        } else if (!ahead.isEmpty() && position >= ahead.element().first()) {
+        } else if (!unread.isEmpty() && position >= unread.element().first()) {
             LoggedState whole = parts.add(part);
             if (whole != null) {
                 apply(whole);
@@ -89,15 +92,16 @@ public final class PastState {
 
     /** Reads the object's section of a commit, if the state includes the commit. */
     void readCommit(long position, CommitRecord.Section section) {
-        if (!ahead.isEmpty() && position == ahead.element().first()) {
+        if (!unread.isEmpty() && position == unread.element().first()) {
             apply(LoggedState.of(position, section));
         }
     }
 
     private void apply(LoggedState next) {
+        // Earlier releases wrote a state at position 0. The first changes to it have base 0, as a full state does.
         boolean mayBeChanges = recipe.base().precedesJournal()
-                && ahead.size() == recipe.logged().size();
-        ahead.remove();
+                && unread.size() == recipe.logged().size();
+        unread.remove();
         header = new CheckpointHeader(
                 object().identity(), next.object(), next.hash(), next.root(), next.base(), false, 0, 0);
         if (header.isFull() && (!mayBeChanges || next.isSelfContained())) {
@@ -133,7 +137,7 @@ public final class PastState {
         values.forEach(each -> to.take(each.type(), each.bytes().clone()));
     }
 
-    /** Counts the value records that hold calls which a cluster had logged after the state. */
+    /** Counts the calls that a cluster had logged after this state. They are stored among the values. */
     public long clusterCalls() {
         return values.stream()
                 .filter(each -> each.type() == EncodedRecords.CLUSTER_CALL)

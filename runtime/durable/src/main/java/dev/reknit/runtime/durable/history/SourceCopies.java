@@ -30,23 +30,23 @@ import org.jspecify.annotations.Nullable;
 public final class SourceCopies {
     private final BackupRepository backups;
     private final String source;
-    private final BackupRepository.@Nullable Details newest;
+    private final BackupRepository.@Nullable Details newestBackup;
 
     public SourceCopies(BackupRepository backups, String source) {
         this.backups = backups;
         this.source = source;
         // A backup that was made after the whole journal was lost has no store id.
-        this.newest = Archive.detailsOf(backups, source).stream()
+        this.newestBackup = Archive.detailsOf(backups, source).stream()
                 .reduce((one, later) -> later.storeId() == 0 && one.storeId() != 0 ? one : later)
                 .orElse(null);
     }
 
-    /** Returns the states of a site that belong to the source. Skips a state that cannot be read. */
+    /** Returns those copies at a site that belong to the source. Skips a copy that cannot be read. */
     public List<JournalCopy> atSite(List<JournalCopy> states) throws IOException {
         List<JournalCopy> own = new ArrayList<>();
         for (JournalCopy each : states) {
             try {
-                if (hasId(each.files()) && mayHaveCopyId(each.info().copyId())) {
+                if (hasSourceStoreId(each.files()) && mayHaveCopyId(each.info().copyId())) {
                     own.add(each);
                 }
             } catch (IOException | StoreException damaged) {
@@ -58,19 +58,19 @@ public final class SourceCopies {
 
     /** Returns the intact part of a closed store; null if the folder has no state of the source. */
     public @Nullable JournalCopy inFolder(Folder folder) throws IOException {
-        if (newest == null || new UnfinishedRestore(folder).note() != null || !hasId(folder)) {
+        if (newestBackup == null || new UnfinishedRestore(folder).note() != null || !hasSourceStoreId(folder)) {
             return null;
         }
         String copyId = StoreLayout.copyId(folder);
-        boolean isAtItsPath = newest.path().equals(folder.toString())
-                && copyId.equals(newest.info().copyId());
+        boolean isAtItsPath = newestBackup.path().equals(folder.toString())
+                && copyId.equals(newestBackup.info().copyId());
         // At another path, a store with its original history cannot be told from a copy of its files.
-        boolean mayBeIt =
-                newest.path().equals(folder.toString()) || !History.of(folder).equals(History.ORIGINAL);
-        if (!isAtItsPath && !(mayBeIt && backups.sourceOf(folder).equals(source))) {
+        boolean mayBeSource = newestBackup.path().equals(folder.toString())
+                || !History.of(folder).equals(History.ORIGINAL);
+        if (!isAtItsPath && !(mayBeSource && backups.sourceOf(folder).equals(source))) {
             return null;
         }
-        StoreView view = StoreView.of(folder, null);
+        StoreView view = StoreView.of(folder, /* keys= */ null);
         if (view.durable() < view.first()) {
             return null;
         }
@@ -80,13 +80,13 @@ public final class SourceCopies {
                 && !folder.list().contains(FolderStore.STANDBY);
         return new JournalCopy(
                 StoreFiles.until(ForwardingFolder.borrow(folder), view.durable()),
-                new CopyInfo(History.of(folder), view.durable(), copyId, true),
-                isWhole ? Instant.MAX : Instant.EPOCH);
+                new CopyInfo(History.of(folder), view.durable(), copyId, /* isRecorded= */ true),
+                /* asOf= */ isWhole ? Instant.MAX : Instant.EPOCH);
     }
 
     /**
-     * Returns the copies that may continue the backups. The store's own state shows that no call followed its last only
-     * if no other copy goes further, and its site has been asked about a takeover.
+     * Returns the store's own copy, followed by those at its site. The own copy no longer counts as up to date if
+     * another copy goes further, or if the store has a site that supplied no copy, since a standby may have taken over.
      */
     public List<JournalCopy> join(Folder folder, JournalCopy own, List<JournalCopy> atSite) {
         CopyInfo info = own.info();
@@ -108,24 +108,26 @@ public final class SourceCopies {
 
     /** Returns whether a folder has the source's own store in any state, as opposed to a copy or another store. */
     public boolean isOriginalIn(Folder folder) throws IOException {
-        return hasId(folder)
+        return hasSourceStoreId(folder)
                 && StoreLayout.copyId(folder)
-                        .equals(Objects.requireNonNull(newest).info().copyId());
+                        .equals(Objects.requireNonNull(newestBackup).info().copyId());
     }
 
-    private boolean hasId(Folder folder) throws IOException {
+    private boolean hasSourceStoreId(Folder folder) throws IOException {
         long id = Repair.id(folder);
-        return newest != null && id != 0 && (id == newest.storeId() || newest.storeId() == 0);
+        return newestBackup != null && id != 0 && (id == newestBackup.storeId() || newestBackup.storeId() == 0);
     }
 
     private boolean mayHaveCopyId(@Nullable String copyId) {
-        String own = Objects.requireNonNull(newest).info().copyId();
+        String own = Objects.requireNonNull(newestBackup).info().copyId();
         return own == null || copyId == null || own.equals(copyId);
     }
 
-    /** Returns the copy id with which a restored store continues the source. */
+    /**
+     * Returns the id that distinguishes the source from its clones. A restored store needs it to continue the backups.
+     */
     public String copyId() {
-        String copyId = newest == null ? null : newest.info().copyId();
+        String copyId = newestBackup == null ? null : newestBackup.info().copyId();
         if (copyId == null) {
             throw new StoreException(
                     "Nothing was restored: an earlier release has made the backups of " + source

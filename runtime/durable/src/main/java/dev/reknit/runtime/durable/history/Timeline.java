@@ -48,16 +48,20 @@ import org.jspecify.annotations.Nullable;
  * <p>The timeline starts from the packs of the backup before that time, or else from the packs of the store. Pack
  * entries are read on demand, so objects that are only in packs take no memory.
  *
- * <p>Rolling an object back also undoes the transactions that it has taken part in since. Each partner is therefore
- * rolled back to just before the first such transaction, which undoes its own later transactions in turn. The result is
- * the latest consistent cut; the technique is known as rollback propagation.
+ * <p>Rolling an object back also undoes the transactions that it has taken part in since. Each other object of those
+ * transactions, a <i>partner</i>, is therefore rolled back to just before the first such transaction, which undoes its
+ * own later transactions in turn. The result is the latest consistent cut; the technique is known as rollback
+ * propagation.
  */
 public final class Timeline {
     /** The stored size of the states that a caller should {@link #load} at once. */
     public static final long BATCH_BYTES =
             Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
-    /** A deletion and an offline restore both retire an object's number; after pruning, they look the same. */
+    /**
+     * A deletion and an offline restore both retire an object's number (its id in the journal); after pruning, they
+     * look the same.
+     */
     private static final String FORGOTTEN_PARTNER =
             "a partner that has no checkpoint from that time, because it was deleted or replaced by a restore";
 
@@ -66,7 +70,7 @@ public final class Timeline {
 
     private final List<Store> stores;
     private final Moment moment;
-    private final Set<String> given;
+    private final Set<String> backupFiles;
     private final long from;
     private final Predicate<Identity> indexed;
     private final BasePacks packs;
@@ -79,10 +83,10 @@ public final class Timeline {
 
     private final Map<Identity, ObjectHistory> byName = new LinkedHashMap<>();
     private final Map<Long, ObjectHistory> byNumber = new HashMap<>();
-    private final Map<Long, Store> places = new HashMap<>();
+    private final Map<Long, Store> storeBySnapshot = new HashMap<>();
 
     /** The checkpoints whose last records have not been read yet, by object number. */
-    private final Map<Long, ObjectHistory.Logged> begun = new HashMap<>();
+    private final Map<Long, ObjectHistory.Logged> incomplete = new HashMap<>();
 
     private long last;
 
@@ -93,23 +97,29 @@ public final class Timeline {
      * Reads the files.
      *
      * @param stores the oldest first
-     * @param given the names of the files of the backup before the moment; empty if no backup is read
+     * @param backupFiles the names of the files of the backup before the moment; empty if no backup is read
      * @param from the last position of that backup
      */
-    public Timeline(List<Store> stores, Moment moment, Set<String> given, long from) {
-        this(stores, moment, given, from, null);
+    public Timeline(List<Store> stores, Moment moment, Set<String> backupFiles, long from) {
+        this(stores, moment, backupFiles, from, null);
     }
 
     /** As the other constructor. If {@code only} is not null, only that object is indexed, which saves memory. */
-    public Timeline(List<Store> stores, Moment moment, Set<String> given, long from, @Nullable Identity only) {
-        this(stores, moment, given, from, only, Long.MAX_VALUE);
+    public Timeline(List<Store> stores, Moment moment, Set<String> backupFiles, long from, @Nullable Identity only) {
+        this(stores, moment, backupFiles, from, only, Long.MAX_VALUE);
     }
 
     /** As the other constructors. The records after {@code limit} are of a later history than the point in time. */
-    Timeline(List<Store> stores, Moment moment, Set<String> given, long from, @Nullable Identity only, long limit) {
+    Timeline(
+            List<Store> stores,
+            Moment moment,
+            Set<String> backupFiles,
+            long from,
+            @Nullable Identity only,
+            long limit) {
         this.stores = stores;
         this.moment = moment;
-        this.given = given;
+        this.backupFiles = backupFiles;
         this.from = from;
         // A renamed object keeps its key.
         this.indexed = each -> only == null || Objects.equals(each.key(), only.key());
@@ -120,12 +130,12 @@ public final class Timeline {
         stores.forEach(store -> store.snapshots().forEach(each -> note(store, each, finder)));
         this.packs = new BasePacks(stores.get(0), finder);
         this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
-        packs.names().forEach((number, identity) -> object(identity, number));
+        packs.names().forEach((number, identity) -> register(identity, number));
         // Calls are logged in the order in which they returned, but their timestamps show when they began.
         readEncoded(0, (position, type, data) -> {
             int bytes = data.remaining();
             JournalRecord record = JournalRecord.read(position, type, data);
-            if (given.isEmpty() || position <= from) {
+            if (backupFiles.isEmpty() || position <= from) {
                 finder.read(record);
             }
             note(record);
@@ -187,20 +197,20 @@ public final class Timeline {
     }
 
     private void note(Store store, Snapshot snapshot, PackFinder finder) {
-        if (places.containsKey(snapshot.number())) {
+        if (storeBySnapshot.containsKey(snapshot.number())) {
             return;
         }
         try {
             store.readHead(snapshot, (number, type, data) -> {
                 if (type != Pack.HEAD) {
                     CheckpointHeader header = CheckpointHeader.read(data);
-                    object(header.identity(), header.number()).add(new StoredCheckpoint(snapshot, header));
-                } else if (given.isEmpty() || given.contains(Snapshot.file(snapshot.number()))) {
+                    register(header.identity(), header.number()).add(new StoredCheckpoint(snapshot, header));
+                } else if (backupFiles.isEmpty() || backupFiles.contains(Snapshot.file(snapshot.number()))) {
                     finder.add(snapshot, data);
                 } else {
                     return;
                 }
-                places.put(snapshot.number(), store);
+                storeBySnapshot.put(snapshot.number(), store);
             });
         } catch (StoreCorruptException damaged) {
             // An unreadable file is reported later, if a state needs it.
@@ -217,13 +227,13 @@ public final class Timeline {
         } else if (record instanceof JournalRecord.Declared declared) {
             Declaration declaration = declared.declaration();
             ObjectHistory object =
-                    object(new Identity(declaration.name().intern(), declaration.key()), declared.object());
+                    register(new Identity(declaration.name().intern(), declaration.key()), declared.object());
             if (declared.isCreation()) {
-                object.born(position);
+                object.createdAt(position);
             }
         } else if (record instanceof JournalRecord.CheckpointPart part) {
             if (part.part().isFirst()) {
-                object(CheckpointHeader.read(part.data().duplicate()).identity(), part.object());
+                register(CheckpointHeader.read(part.data().duplicate()).identity(), part.object());
             }
             notePart(part, whole -> find(part.object()).ifPresent(it -> it.add(whole)));
         } else if (record instanceof JournalRecord.Call call) {
@@ -249,6 +259,7 @@ public final class Timeline {
                 object.add(logged(position, commit, each));
                 object.addJournalBytes(each.data().remaining());
             } else if (object != null) {
+                // The changes were too large for this record, and precede it.
                 object.decided(each.spilledAt(), position);
             }
         }
@@ -259,6 +270,7 @@ public final class Timeline {
                 position, position, section.base(), commit.has(CommitRecord.BEFORE_FILE), position);
     }
 
+    /** Indexes a record that compaction has copied into the object's pack entry. */
     private void noteCarried(ObjectHistory object, JournalRecord record) {
         if (record instanceof JournalRecord.Commit redo) {
             redo.commit().sections().forEach(each -> object.addCarried(logged(redo.position(), redo.commit(), each)));
@@ -274,33 +286,35 @@ public final class Timeline {
         LoggedPart part = record.part();
         if (part.isFirst()) {
             long base = CheckpointHeader.read(record.data().duplicate()).base();
-            begun.put(
+            incomplete.put(
                     part.object(),
                     new ObjectHistory.Logged(
                             position, 0, base, CheckpointStamp.of(record).isCopy(), 0));
         }
-        ObjectHistory.Logged first = part.isLast() ? begun.remove(part.object()) : null;
+        ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
         if (first != null) {
-            long counts = part.ofUnit() ? Long.MAX_VALUE : position;
-            whole.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), counts));
+            long validFrom = part.ofUnit() ? Long.MAX_VALUE : position;
+            whole.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), validFrom));
         }
     }
 
+    /** Indexes an entry of the checkpoint directory, and joins the histories of an object that it shows as renamed. */
     private void noteEntry(long position, Identity identity, CheckpointDirectory.@Nullable Entry entry) {
         for (String each : entry == null ? List.<String>of() : entry.formerNames()) {
             ObjectHistory former = indexed.test(identity) && packs.mayHave(identity.named(each))
-                    ? object(identity.named(each), 0)
+                    ? register(identity.named(each), 0)
                     : byName.get(identity.named(each));
             if (former != null && former != byName.get(identity)) {
-                former.continueAs(object(identity, 0));
+                former.continueAs(register(identity, 0));
                 former.names().forEach(name -> byName.put(name, former));
                 former.numbers().forEach(number -> byNumber.put(number, former));
             }
         }
-        object(identity, entry == null ? 0 : entry.number()).entered(position, entry);
+        register(identity, entry == null ? 0 : entry.number()).entered(position, entry);
     }
 
-    private ObjectHistory object(Identity identity, long number) {
+    /** Returns the history of an object, which is created if necessary. A number of 0 means that none is known. */
+    private ObjectHistory register(Identity identity, long number) {
         if (!indexed.test(identity)) {
             return new ObjectHistory(identity);
         }
@@ -362,7 +376,7 @@ public final class Timeline {
 
     /** Returns the state of an object at the point in time. */
     public Recipe of(Identity identity) {
-        return of(identity, last, this::counts);
+        return of(identity, last, this::includesFile);
     }
 
     /**
@@ -370,10 +384,10 @@ public final class Timeline {
      *
      * @throws StoreCorruptException if the state depends on a damaged or missing pack
      */
-    public Recipe of(Identity identity, long until, Predicate<Snapshot> counts) {
+    public Recipe of(Identity identity, long until, Predicate<Snapshot> includesFile) {
         ObjectHistory object = Objects.requireNonNullElseGet(byName.get(identity), () -> new ObjectHistory(identity));
-        Instant time = given.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
-        Recipe recipe = recipe(object, until, time, counts);
+        Instant time = backupFiles.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
+        Recipe recipe = recipe(object, until, time, includesFile);
         boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimed);
         // If the log is pruned, a creation record proves nothing: an earlier object with the same key may have been
         // removed.
@@ -389,35 +403,38 @@ public final class Timeline {
      * Returns the recipe for an object's state. The time decides whether a pack entry applies, since the time cannot be
      * converted to a position once the log is pruned.
      */
-    private Recipe recipe(ObjectHistory object, long until, Instant time, Predicate<Snapshot> counts) {
+    private Recipe recipe(ObjectHistory object, long until, Instant time, Predicate<Snapshot> includesFile) {
         PackedObject packed;
         try {
             packed = packs.find(object);
         } catch (StoreCorruptException damaged) {
-            Recipe without = object.fromLog(until, counts, logFrom, logFrom - 1);
+            Recipe without = object.fromLog(until, includesFile, logFrom, logFrom - 1);
             if (without.isKnown()) {
                 return without;
             }
             throw damaged;
         }
         if (packed == null) {
-            return object.fromLog(until, counts, logFrom, 0);
+            return object.fromLog(until, includesFile, logFrom, 0);
         }
         if (packed.number() != 0) {
             object.numbers().add(packed.number());
         }
         packed.read(0, JournalRecord.reader(record -> noteCarried(object, record)));
-        Recipe recipe =
-                Instant.ofEpochMilli(packed.millis()).isAfter(time) ? null : object.fromPack(packed, until, counts);
-        return recipe != null ? recipe : object.fromLog(until, counts, logFrom, Math.min(packed.last(), logFrom - 1));
+        Recipe recipe = Instant.ofEpochMilli(packed.millis()).isAfter(time)
+                ? null
+                : object.fromPack(packed, until, includesFile);
+        return recipe != null
+                ? recipe
+                : object.fromLog(until, includesFile, logFrom, Math.min(packed.last(), logFrom - 1));
     }
 
     /**
      * Returns whether a checkpoint file belongs to the point in time. A file may contain changes made after the record
      * at its position, and only the file's time shows whether those changes are included.
      */
-    private boolean counts(Snapshot snapshot) {
-        return given.contains(Snapshot.file(snapshot.number()))
+    private boolean includesFile(Snapshot snapshot) {
+        return backupFiles.contains(Snapshot.file(snapshot.number()))
                 || (moment.time().equals(Instant.MAX)
                         ? snapshot.position() < last
                         : !snapshot.created().isAfter(moment.time()));
@@ -436,7 +453,7 @@ public final class Timeline {
                     && unit.parts().size() > 1
                     && unit.parts().stream().anyMatch(each -> numbers.contains(each.object()));
         });
-        return any[0] ? new Timeline(stores, moment, given, from, null, last) : this;
+        return any[0] ? new Timeline(stores, moment, backupFiles, from, null, last) : this;
     }
 
     /**
@@ -446,34 +463,35 @@ public final class Timeline {
      * @throws StoreException if one of them is no longer in this store, or never was
      */
     public List<Recipe> withPartners(Identity identity) {
-        PackedObject packed = packs.find(object(identity, 0));
+        PackedObject packed = packs.find(register(identity, 0));
         if (packed != null && packed.lastUnit() > last && last + 1 < logFrom) {
             throw refused(
                     identity,
                     "it has shared a transaction since, whose partners are unknown because the journal was"
                             + " compacted. Choose a later moment; backup.every retains the journal");
         }
-        Map<ObjectHistory, Recipe> going =
-                new LinkedHashMap<>(Map.of(object(identity, packed == null ? 0 : packed.number()), of(identity)));
+        Map<ObjectHistory, Recipe> rolledBack =
+                new LinkedHashMap<>(Map.of(register(identity, packed == null ? 0 : packed.number()), of(identity)));
         read(last + 1, record -> {
             UnitRecord unit = unit(record);
             if (unit == null
                     || !unit.kind().isKept()
-                    || unit.parts().stream().noneMatch(each -> going.containsKey(byNumber.get(each.object())))) {
+                    || unit.parts().stream().noneMatch(each -> rolledBack.containsKey(byNumber.get(each.object())))) {
                 return;
             }
             if (!unit.stores().isEmpty()) {
-                throw bound(identity, unit, String.join(", ", unit.stores()) + ", which is outside of its store");
+                throw refusedForPartner(
+                        identity, unit, String.join(", ", unit.stores()) + ", which is outside of its store");
             }
             for (UnitRecord.Part each : unit.parts()) {
                 ObjectHistory partner = find(each.object())
                         .or(() -> findPacked(each.object()))
-                        .orElseThrow(() -> bound(identity, unit, FORGOTTEN_PARTNER));
-                going.computeIfAbsent(
+                        .orElseThrow(() -> refusedForPartner(identity, unit, FORGOTTEN_PARTNER));
+                rolledBack.computeIfAbsent(
                         partner, any -> recipe(partner, record.position() - 1, Instant.MAX, file -> true));
             }
         });
-        return List.copyOf(going.values());
+        return List.copyOf(rolledBack.values());
     }
 
     /**
@@ -498,7 +516,7 @@ public final class Timeline {
         return packs.intact()
                 .filter(each -> each.number() == number)
                 .findFirst()
-                .map(each -> object(each.identity(), number));
+                .map(each -> register(each.identity(), number));
     }
 
     /**
@@ -517,7 +535,7 @@ public final class Timeline {
                 UnitRecord.Kind.DECIDED, new UUID(0, 0), commit.millis(), commit.method(), List.of(), parts);
     }
 
-    private static StoreException bound(Identity identity, UnitRecord unit, String other) {
+    private static StoreException refusedForPartner(Identity identity, UnitRecord unit, String other) {
         return refused(
                 identity,
                 unit.method() + " at " + Instant.ofEpochMilli(unit.millis()) + " would be rolled back here, and not in "
@@ -537,7 +555,7 @@ public final class Timeline {
             states.put(each.object(), state);
             each.base()
                     .files()
-                    .forEach(file -> Objects.requireNonNull(places.get(file.number()))
+                    .forEach(file -> Objects.requireNonNull(storeBySnapshot.get(file.number()))
                             .readSnapshot(file.snapshot(), state::readFile));
             state.readCarried();
             each.object().numbers().forEach(number -> numbered.put(number, state));

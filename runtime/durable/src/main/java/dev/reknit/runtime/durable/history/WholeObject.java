@@ -41,7 +41,7 @@ public final class WholeObject {
         GraphMerge merge = new GraphMerge();
         if (header != null) {
             state.values(merge::record);
-            merge.keep(header.root());
+            merge.keep(header.root()); // Keeps what is reachable from the durable object.
             if (hasCommands) {
                 merge.keepAll(); // Their arguments may name objects that are unreachable in the checkpoint.
             }
@@ -62,19 +62,19 @@ public final class WholeObject {
     /** Appends the object to the journal of a store that lacks it, and returns the position of the last record. */
     public long appendTo(Store store) {
         Journal journal = new Journal(store, new LogIndex(), identity.name(), identity.key(), NO_METHODS);
-        long number = journal.declared();
+        long number = journal.declared(); // Appends a declaration, whose position is the object's id.
         long last = number;
         CheckpointHeader old = state.header();
         if (old != null) {
             CheckpointHeader header = new CheckpointHeader(identity, number, old.hash(), old.root(), 0, false, 0, 0);
             List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
-            List<byte[]> data =
-                    new ArrayList<>(List.of(CheckpointStamp.now(false).behind(header)));
+            List<byte[]> data = new ArrayList<>(
+                    List.of(CheckpointStamp.now(/* isCopy= */ false).behind(header)));
             records.forEach((type, bytes) -> {
                 types.add(type);
                 data.add(bytes);
             });
-            last = journal.checkpoint(types, data, false);
+            last = journal.checkpoint(types, data, /* ofUnit= */ false);
         }
         return hasCommands ? Math.max(last, ObjectImport.appendCalls(store, journal, number, state)) : last;
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Reads all objects of a store as {@link WholeObject}s, for a store of another kind. Changes nothing. */
+/** Reads all objects of a store as {@link WholeObject}s, to copy them to another kind of store. Changes nothing. */
 public final class WholeObjects {
     private static final int BATCH_OBJECTS = 10_000;
 
@@ -30,8 +30,8 @@ public final class WholeObjects {
      * @throws StoreException if the journal of the store is still needed to determine an outcome or a state
      */
     public static void read(Store store, Consumer<WholeObject> to) {
-        Set<Identity> removed = settle(store);
-        Timeline timeline = ObjectImport.now(store);
+        Set<Identity> removed = checkFinishedAndFindRemoved(store);
+        Timeline timeline = ObjectImport.currentTimeline(store);
         List<Recipe> batch = new ArrayList<>();
         long bytes = 0;
         for (Iterator<Identity> all = timeline.identities(any -> true).iterator(); all.hasNext(); ) {
@@ -39,7 +39,7 @@ public final class WholeObjects {
             if (removed.contains(identity)) {
                 continue;
             }
-            // Long.MAX_VALUE is the position of undecided commits.
+            // Include everything but undecided transactions, which count as committed at Long.MAX_VALUE.
             Recipe recipe = timeline.of(identity, Long.MAX_VALUE - 1, any -> true);
             if (!recipe.isKnown()) {
                 throw refused(identity + " in " + store + " needs a checkpoint that is missing. See: reknit verify");
@@ -54,8 +54,10 @@ public final class WholeObjects {
         load(timeline, batch, to);
     }
 
-    /** Checks that no transaction is unfinished, and returns the removed objects whose tombstones a crash left out. */
-    private static Set<Identity> settle(Store store) {
+    /**
+     * Checks that no transaction is unfinished, and returns the objects whose committed removal a crash interrupted.
+     */
+    private static Set<Identity> checkFinishedAndFindRemoved(Store store) {
         AtomicBoolean isRunning = new AtomicBoolean();
         LogIndex log = new StoreIndex(store)
                 .build(any -> {}, JournalRecord.reader(record -> {

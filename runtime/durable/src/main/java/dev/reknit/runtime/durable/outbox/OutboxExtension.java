@@ -30,6 +30,7 @@ public final class OutboxExtension implements ObjectExtension {
         }
     }
 
+    /** Restarts the deliveries after a transaction that was in doubt has been resolved. */
     @Override
     public void resumed() {
         Delivery.of(owner).forEach(Delivery::begin);
@@ -40,6 +41,7 @@ public final class OutboxExtension implements ObjectExtension {
         Delivery.of(owner).forEach(Delivery::await);
     }
 
+    /** Warns about the messages that remain undelivered. */
     @Override
     public void released() {
         Delivery.opened(owner.context()).forEach(Delivery::tellLeft);

@@ -45,7 +45,7 @@ public final class OutboxFields {
         return fields.isEmpty() ? methods : Delivered.addTo(methods);
     }
 
-    /** Returns the fields that were {@linkplain #register registered} when the class was described. */
+    /** Returns the fields that were {@linkplain #register registered} for a durable class. */
     public static OutboxFields of(DurableClass type) {
         return Objects.requireNonNull(BY_CLASS.get(type.type()).get());
     }

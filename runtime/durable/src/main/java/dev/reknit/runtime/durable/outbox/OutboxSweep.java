@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the objects of one class that have outbox messages but are not in memory, such as the objects of a process that
- * has crashed. Loading starts their delivery; a failed load is retried after a pause. The rounds of a sweep never
- * overlap.
+ * has crashed. Loading starts their delivery; a failed load is retried after a pause. A <i>pass</i> goes through all
+ * candidates, one page of keys at a time; two pages never run at once.
  */
 public final class OutboxSweep {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -40,11 +40,11 @@ public final class OutboxSweep {
 
     private final ObjectHome home;
     private final Environment environment;
-    private final Set<Class<?>> reported = new HashSet<>();
+    private final Set<Class<?>> reportedFailures = new HashSet<>();
     private final DurableClass type;
     private final Function<String, @Nullable Object> load;
     private final List<ObjectContext> delivering = new ArrayList<>();
-    private @Nullable String after;
+    private @Nullable String lastKeyOfPage;
 
     /** The keys of the objects that failed to load in this pass; at most one page of keys. */
     private final List<String> failed = new ArrayList<>();
@@ -83,7 +83,7 @@ public final class OutboxSweep {
     }
 
     private void run() {
-        boolean more = false;
+        boolean hasMorePages = false;
         boolean repeats = true;
         try (Environment.Binding here = environment.bind()) {
             delivering.removeIf(this::isDone);
@@ -91,10 +91,11 @@ public final class OutboxSweep {
                 boolean hasOtherWriters = home.hasOtherWriters();
                 List<String> keys = retries.isEmpty() ? candidates() : retries;
                 keys.forEach(this::load);
-                more = keys.size() == PAGE;
-                after = more ? keys.get(PAGE - 1) : null;
-                repeats = more || hasOtherWriters || !failed.isEmpty();
-                if (!more) {
+                hasMorePages = keys.size() == PAGE;
+                lastKeyOfPage = hasMorePages ? keys.get(PAGE - 1) : null;
+                repeats = hasMorePages || hasOtherWriters || !failed.isEmpty();
+                if (!hasMorePages) {
+                    // Search again if other processes may add messages, or if the list of failures may be incomplete.
                     retries = hasOtherWriters || failed.size() == PAGE ? List.of() : List.copyOf(failed);
                     failed.clear();
                 }
@@ -103,16 +104,16 @@ public final class OutboxSweep {
             // The store reports its outage.
         } finally {
             if (repeats) {
-                schedule(more ? PAGE_PAUSE_NANOS : PAUSE_NANOS);
+                schedule(hasMorePages ? PAGE_PAUSE_NANOS : PAUSE_NANOS);
             } else {
                 delivering.clear();
             }
         }
     }
 
-    /** Returns the next page of keys. The only object of a class without a key is always a candidate, with any key. */
+    /** Returns the next page of keys. A class without keys has one object, for which a dummy key stands. */
     private List<String> candidates() {
-        return type.key() == null ? List.of("") : home.undelivered(type, after, PAGE);
+        return type.key() == null ? List.of("") : home.undelivered(type, lastKeyOfPage, PAGE);
     }
 
     private boolean isDone(ObjectContext durable) {
@@ -132,7 +133,7 @@ public final class OutboxSweep {
             if (object != null) {
                 ObjectContext loaded =
                         Objects.requireNonNull(DurableObject.of(object)).context();
-                if (loaded.isMovable()) {
+                if (loaded.isMovable()) { // No process owns it: its shared store schedules the deliveries.
                     Delivery.opened(loaded).forEach(Delivery::resume);
                 } else {
                     delivering.add(loaded);
@@ -142,7 +143,7 @@ public final class OutboxSweep {
             retryLater(key); // Retry in case the process that holds the object does not deliver the messages.
         } catch (RuntimeException failure) {
             retryLater(key);
-            if (reported.add(failure.getClass())) {
+            if (reportedFailures.add(failure.getClass())) {
                 environment.publish(StoreCode.OUTBOX_NOT_LOADED.at(
                         home, new Identity(type.name(), type.key() == null ? null : key), failure));
             }

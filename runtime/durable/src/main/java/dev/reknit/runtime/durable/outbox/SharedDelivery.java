@@ -34,12 +34,13 @@ public final class SharedDelivery<T> {
 
     /** Whether to scan for messages again. */
     @GuardedBy("this")
-    private boolean due;
+    private boolean scanRequested;
 
     /** Whether the store has listed the object as having a due message. The listing may be wrong. */
     @GuardedBy("this")
     private boolean isListed;
 
+    /** The failure count for which this process has waited out the backoff; -1 if there is none. */
     @GuardedBy("this")
     private int awaitedFailures = -1;
 
@@ -80,7 +81,7 @@ public final class SharedDelivery<T> {
 
     /** Delivers the messages that are due. */
     public synchronized void begin() {
-        due = true;
+        scanRequested = true;
         if (worker == null) {
             Thread created = Daemons.create("reknit-outbox " + name + "." + field, this::run);
             // Use the application's class loader, because the handler is application code.
@@ -143,10 +144,10 @@ public final class SharedDelivery<T> {
     }
 
     private synchronized boolean endUnlessDue() {
-        if (!due) {
+        if (!scanRequested) {
             end();
         }
-        return !due;
+        return !scanRequested;
     }
 
     private synchronized void end() {
@@ -155,18 +156,19 @@ public final class SharedDelivery<T> {
     }
 
     private void deliverDue() {
-        boolean mayBeUnlisted;
+        boolean wasListed;
         int awaited;
         synchronized (this) {
-            due = false;
-            mayBeUnlisted = isListed;
+            scanRequested = false;
+            wasListed = isListed;
             awaited = awaitedFailures;
             isListed = false;
             awaitedFailures = -1;
         }
-        record();
+        recordLastAttempt();
         SharedOutboxes.Turn claim = owner.claim(field, awaited);
-        if (claim == null && mayBeUnlisted) {
+        // The store's list of pending outboxes may be outdated: correct it from the object's state, and try again.
+        if (claim == null && wasListed) {
             owner.relistOutboxes();
             claim = owner.claim(field, awaited);
         }
@@ -177,8 +179,8 @@ public final class SharedDelivery<T> {
                 return;
             }
             unrecorded = attempt(claim, message);
-            record();
-            claim = owner.claim(field, -1);
+            recordLastAttempt();
+            claim = owner.claim(field, /* awaitedFailures= */ -1);
         }
     }
 
@@ -186,7 +188,7 @@ public final class SharedDelivery<T> {
      * Records the last attempt. An unrecorded delivery would be repeated, so if recording fails, the recording task is
      * kept for the next run.
      */
-    private void record() {
+    private void recordLastAttempt() {
         if (unrecorded != null) {
             unrecorded.run();
             unrecorded = null;
@@ -197,7 +199,7 @@ public final class SharedDelivery<T> {
     private Runnable attempt(SharedOutboxes.Turn claim, T message) {
         try {
             outbox.deliver(message);
-            return () -> claim.attempted(0, 0, outbox::recordDelivery);
+            return () -> claim.attempted(/* failures= */ 0, /* delayNanos= */ 0, outbox::recordDelivery);
         } catch (Throwable failure) {
             return () -> owner.locked(() -> failed(claim, failure)).run();
         }
@@ -209,7 +211,7 @@ public final class SharedDelivery<T> {
         int attempts = Math.max(claim.failures(), outbox.failedAttempts()) + 1;
         if (attempts >= outbox.maxAttempts()) {
             String id = UUID.randomUUID().toString();
-            return !claim.attempted(0, 0, () -> outbox.recordDeadLetter(id, failure))
+            return !claim.attempted(/* failures= */ 0, /* delayNanos= */ 0, () -> outbox.recordDeadLetter(id, failure))
                     ? () -> {}
                     : () -> environment.publish(
                             StoreCode.OUTBOX_DEAD_LETTER.at(store, name, field, id, attempts, failure));

@@ -23,7 +23,7 @@ public interface SharedOutboxes {
     /**
      * Reserves the next message of an outbox for this process.
      *
-     * @param awaitedFailures the number of failures whose backoff the caller has waited for, or -1
+     * @param awaitedFailures the message's failure count, if the caller has waited out the backoff for it; otherwise -1
      * @return null if none is due, another process is delivering, or the object is closed
      */
     @Nullable

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable file with the compacted journal records of many objects, sorted by identity. Its index is held in
- * memory. The store, backups and shipping treat a pack as a snapshot. Thread-safe.
+ * memory. The store, backups and shipping treat a pack as a snapshot file. It consists of a head, blocks of entries, an
+ * end record, the index, and a trailer with the offset of the index. Thread-safe.
  */
 public final class Pack {
     /** The type of the first record, which lists the packs that this one builds on. */
@@ -80,6 +81,7 @@ public final class Pack {
     }
 
     private PackIndex rebuildIndex() {
+        // The first scan only counts the entries, which determines the size of the index's Bloom filter.
         return scan(PackIndex.forAtMost(scan(PackIndex.forAtMost(0)).entries()));
     }
 
@@ -110,16 +112,16 @@ public final class Pack {
 
     static Item read(DirectAccess access, Snapshot snapshot, long offset) {
         PackBytes bytes = new PackBytes();
-        int[] last = {PART};
+        int[] lastType = {PART};
         long next = offset;
-        while (last[0] == PART) {
-            last[0] = 0;
+        while (lastType[0] == PART) {
+            lastType[0] = 0;
             next = access.readSnapshot(snapshot, next, (number, type, data) -> {
-                last[0] = type;
-                bytes.room(data.remaining()).put(data);
+                lastType[0] = type;
+                bytes.reserve(data.remaining()).put(data);
             });
         }
-        return new Item(last[0], bytes.take(), next);
+        return new Item(lastType[0], bytes.take(), next);
     }
 
     PackBlock block(int number) {
@@ -165,7 +167,7 @@ public final class Pack {
                 && damagedBlocks.containsKey(index.blockOf(identity));
     }
 
-    /** Returns whether a snapshot that has a pack's head is a placeholder for lost blocks, as an earlier release's erasure wrote it. */
+    /** Returns whether a pack only stands for lost blocks. Erasures of an earlier release wrote such packs. */
     public static boolean isPlaceholder(Snapshot snapshot) {
         return snapshot.position() == 0;
     }
@@ -181,10 +183,10 @@ public final class Pack {
         return block < 0 ? null : block(block).find(identity);
     }
 
-    /** Reads the names that follow the index, which has to be intact. */
+    /** Reads the identities of objects by their ids in the journal. They follow the index, which has to be intact. */
     Map<Long, Identity> names() {
         ByteBuffer from = readIndex();
-        PackIndex unused = PackIndex.read(from);
+        PackIndex unused = PackIndex.read(from); // Skips the index.
         Map<Long, Identity> names = new HashMap<>();
         while (from.hasRemaining()) {
             names.put(PackBytes.number(from), PackBytes.identity(from));

@@ -6,8 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of one block of a {@link Pack}. An entry omits its name and its classes if they equal those of the
- * preceding entry.
+ * Reads the entries of one block of a {@link Pack}. An entry omits the object's name and its class descriptors if they
+ * equal those of the preceding entry.
  */
 final class PackBlock {
     private static final int HAS_KEY = 1;

@@ -9,8 +9,9 @@ import java.nio.charset.StandardCharsets;
 final class PackBytes {
     private ByteBuffer buffer = ByteBuffer.allocate(128);
 
+    /** Appends an integer in a variable-length encoding. Instance methods write; their static counterparts read. */
     PackBytes number(long value) {
-        CommitRecord.putNumber(room(CommitRecord.NUMBER_BYTES), value);
+        CommitRecord.putNumber(reserve(CommitRecord.NUMBER_BYTES), value);
         return this;
     }
 
@@ -23,7 +24,7 @@ final class PackBytes {
     }
 
     PackBytes bytes(ByteBuffer bytes) {
-        number(bytes.remaining()).room(bytes.remaining()).put(bytes.duplicate());
+        number(bytes.remaining()).reserve(bytes.remaining()).put(bytes.duplicate());
         return this;
     }
 
@@ -61,7 +62,7 @@ final class PackBytes {
     }
 
     /** Returns the buffer, grown if necessary to take the given number of further bytes. */
-    ByteBuffer room(int bytes) {
+    ByteBuffer reserve(int bytes) {
         if (buffer.remaining() < bytes) {
             buffer = ByteBuffer.allocate(Math.addExact(buffer.position(), Math.max(bytes, buffer.position() / 2)))
                     .put(buffer.flip());

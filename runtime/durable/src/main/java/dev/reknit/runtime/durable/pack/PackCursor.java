@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the entries of several {@link Pack}s in the order of their identities. If several packs have an entry for an
- * identity, the newest pack takes precedence. Not thread-safe.
+ * identity, the newest pack takes precedence; if its entry is a <i>continuation</i>, which only adds records, it is
+ * joined with the older one. Not thread-safe.
  */
 public final class PackCursor {
     private final List<Position> positions = new ArrayList<>();
@@ -18,7 +19,7 @@ public final class PackCursor {
     /** The next entry of one pack. */
     private final class Position {
         private final Pack pack;
-        private int number = -1;
+        private int blockNumber = -1;
         private PackBlock block = new PackBlock(PackEntry.EMPTY);
         private @Nullable PackEntry entry;
 
@@ -39,17 +40,17 @@ public final class PackCursor {
 
         private boolean nextBlock() {
             PackIndex index = pack.index();
-            if (number + 1 >= index.blocks()) {
+            if (blockNumber + 1 >= index.blocks()) {
                 return false;
             }
             try {
-                block = pack.block(++number);
+                block = pack.block(++blockNumber);
             } catch (StoreCorruptException damaged) {
                 if (skipped == null) {
                     throw damaged;
                 }
-                skipped.accept("from " + index.first(number)
-                        + (number + 1 < index.blocks() ? " to before " + index.first(number + 1) : " on"));
+                skipped.accept("from " + index.first(blockNumber)
+                        + (blockNumber + 1 < index.blocks() ? " to before " + index.first(blockNumber + 1) : " on"));
             }
             return true;
         }
@@ -61,9 +62,9 @@ public final class PackCursor {
             if (wanted < 0) {
                 return null;
             }
-            if (wanted != number) {
+            if (wanted != blockNumber) {
                 block = pack.block(wanted);
-                number = wanted;
+                blockNumber = wanted;
                 entry = block.next();
             }
             while (entry != null && Identity.ORDER.compare(entry.identity(), identity) < 0) {
@@ -75,8 +76,8 @@ public final class PackCursor {
         @Nullable
         PackEntry seek(Identity identity) {
             int wanted = pack.index().blockOf(identity);
-            if (wanted > number) {
-                number = wanted - 1;
+            if (wanted > blockNumber) {
+                blockNumber = wanted - 1;
                 block = new PackBlock(PackEntry.EMPTY);
                 entry = null;
             }
@@ -117,7 +118,7 @@ public final class PackCursor {
                 return found;
             }
         }
-        return found == null ? null : found.over(null);
+        return found == null ? null : found.over(/* older= */ null);
     }
 
     static @Nullable PackEntry join(@Nullable PackEntry newer, @Nullable PackEntry older) {
@@ -125,19 +126,19 @@ public final class PackCursor {
     }
 
     /**
-     * Returns the next entry; null at the end. It may be a tombstone, or a continuation whose older entry is damaged or
-     * in other packs. An entry that a skipped block may supersede is left out.
+     * Returns the next entry; null at the end. It may be a tombstone (a removed object), or a continuation whose older
+     * entry is damaged or in other packs. An entry that a skipped block may supersede is left out.
      */
     public @Nullable PackEntry next() {
         for (Identity least = least(); least != null; least = least()) {
             PackEntry found = null;
-            boolean isHidden = false;
+            boolean mayBeSuperseded = false;
             for (Position each : positions) {
                 if (each.entry != null && each.entry.identity().equals(least)) {
-                    found = isHidden ? found : join(found, each.entry);
+                    found = mayBeSuperseded ? found : join(found, each.entry);
                     each.entry = null;
                 } else {
-                    isHidden |= each.pack.mayHaveLost(least);
+                    mayBeSuperseded |= each.pack.mayHaveLost(least);
                 }
             }
             if (found != null) {

@@ -33,7 +33,7 @@ public record PackEntry(Identity identity, boolean mayHaveMessages, ByteBuffer c
             return false;
         }
         ByteBuffer from = body.duplicate();
-        PackBytes.number(from);
+        PackBytes.number(from); // Skips the object's id, to read PackedObject.floor.
         return PackBytes.number(from) == PackedObject.CONTINUES;
     }
 

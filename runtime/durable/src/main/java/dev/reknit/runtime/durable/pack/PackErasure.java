@@ -19,7 +19,7 @@ public final class PackErasure {
     /**
      * Returns the new packs, which are durable. The caller deletes the old ones.
      *
-     * @param names as {@link Packs#names} returns them, without the erased objects
+     * @param names the identities by their ids in the journal ({@link Packs#names}), without the erased objects
      * @param open opens a pack that was written
      * @throws StoreCorruptException if a block is damaged; nothing has changed
      */
@@ -28,7 +28,7 @@ public final class PackErasure {
         Snapshot written = store.writeSnapshot(packs.position(), output -> {
             PackWriter writer = new PackWriter(
                     output,
-                    List.of(),
+                    /* bases= */ List.of(),
                     packs.all().stream().mapToLong(Pack::entries).sum());
             PackCursor cursor = new PackCursor(packs.all());
             for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {

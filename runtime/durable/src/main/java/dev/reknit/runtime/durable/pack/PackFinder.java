@@ -14,17 +14,20 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Finds the current {@link Pack}s among the snapshot files of a store, and the ones that are missing. Not thread-safe.
+ * Finds the current {@link Pack}s among the snapshot files of a store, and the ones that are missing. The caller
+ * {@linkplain #add adds} all packs, {@linkplain #open() opens} the current ones, and then passes the journal to {@link
+ * #read}, because a record there announces each new pack. Not thread-safe.
  */
 public final class PackFinder {
     private final Store store;
-    private final NavigableMap<Long, Head> heads = new TreeMap<>();
+    private final NavigableMap<Long, Head> unopened = new TreeMap<>();
     private final List<Flaw> missing = new ArrayList<>();
     private final List<Long> numbers = new ArrayList<>();
     private Packs packs = Packs.NONE;
     private long announcedNumber;
     private long announcedPosition;
 
+    /** A pack, and the file numbers of the older packs that it builds on. */
     private record Head(Snapshot snapshot, List<Long> bases) {}
 
     public PackFinder(Store store) {
@@ -37,13 +40,13 @@ public final class PackFinder {
         while (head.hasRemaining()) {
             bases.add(PackBytes.number(head));
         }
-        heads.put(snapshot.number(), new Head(snapshot, bases));
+        unopened.put(snapshot.number(), new Head(snapshot, bases));
     }
 
     /** Opens the newest pack and those that it builds on, as far as they can be read. */
     public Packs open() {
-        // A crash during an erasure may leave a placeholder that no pack builds on yet.
-        Head newest = heads.descendingMap().values().stream()
+        // A crash during an erasure may leave a placeholder for lost blocks that no pack builds on yet.
+        Head newest = unopened.descendingMap().values().stream()
                 .filter(each -> !Pack.isPlaceholder(each.snapshot))
                 .findFirst()
                 .orElse(null);
@@ -58,10 +61,11 @@ public final class PackFinder {
                     null);
         }
         Snapshot tombstones = null;
-        Head base = newest.bases.isEmpty() ? null : heads.get(newest.bases.get(0));
+        Head base = newest.bases.isEmpty() ? null : unopened.get(newest.bases.get(0));
         if (base != null && base.snapshot.position() == newest.snapshot.position()) {
+            // A pack at the same position as its base is the TombstoneCopy of that base.
             tombstones = newest.snapshot;
-            heads.remove(tombstones.number());
+            unopened.remove(tombstones.number());
             newest = base;
         }
         List<Pack> all = new ArrayList<>();
@@ -73,7 +77,7 @@ public final class PackFinder {
 
     private void open(long number, DirectAccess access, List<Pack> into) {
         numbers.add(number);
-        Head head = heads.remove(number);
+        Head head = unopened.remove(number);
         try {
             if (head == null) {
                 missing.add(missing(number));
@@ -93,12 +97,12 @@ public final class PackFinder {
         }
     }
 
-    /** Returns whether the store has packs, or its log says that it had. */
+    /** Returns whether the store has packs, or its journal says that it had. */
     public boolean isAny() {
         return announcedNumber != 0 || !packs.all().isEmpty();
     }
 
-    /** Returns a flaw for each missing pack without which objects are lost. Valid after the log has been read. */
+    /** Returns a flaw for each missing pack without which objects are lost. Valid after the journal has been read. */
     public List<Flaw> missing() {
         List<Flaw> all = new ArrayList<>(missing);
         if (missingNewest() != 0) {
@@ -121,9 +125,12 @@ public final class PackFinder {
         return announcedPosition;
     }
 
-    /** Returns the number of the pack that the log announces, if that pack is needed and was not found; otherwise 0. */
+    /**
+     * Returns the number of the pack that the journal announces, if that pack is needed and was not found; otherwise 0.
+     */
     public long missingNewest() {
-        // A store that was restored to a point in time lacks the later packs, but still has the log that those packs
+        // A store that was restored to a point in time lacks the later packs, but still has the journal that those
+        // packs
         // replaced.
         return announcedPosition > packs.position() && store.first() > packs.position() + 1 ? announcedNumber : 0;
     }
@@ -139,6 +146,6 @@ public final class PackFinder {
 
     /** Returns the packs that a crash has kept from being deleted. */
     public List<Snapshot> obsolete() {
-        return heads.values().stream().map(Head::snapshot).toList();
+        return unopened.values().stream().map(Head::snapshot).toList();
     }
 }

@@ -19,8 +19,8 @@ final class PackIndex {
 
     private static final int PROBES = 6;
 
-    private final List<Identity> firsts = new ArrayList<>();
-    private final BitSet withMessages = new BitSet();
+    private final List<Identity> firstKeys = new ArrayList<>();
+    private final BitSet blocksWithOutboxMessages = new BitSet();
     private final long[] filter;
     private long[] offsets = new long[8];
     private long entries;
@@ -38,14 +38,14 @@ final class PackIndex {
             offsets = Arrays.copyOf(offsets, 2 * blocks());
         }
         offsets[blocks()] = offset;
-        firsts.add(first.named(first.name().intern()));
+        firstKeys.add(first.named(first.name().intern()));
     }
 
     /** Adds an entry of the last block. */
     void add(PackEntry entry) {
         entries++;
         if (entry.mayHaveMessages()) {
-            withMessages.set(blocks() - 1);
+            blocksWithOutboxMessages.set(blocks() - 1);
         }
         long hash = hash(entry.identity());
         filter[word(hash)] |= bits(hash);
@@ -56,7 +56,7 @@ final class PackIndex {
         return (~filter[word(hash)] & bits(hash)) == 0;
     }
 
-    /** All probes of a key fall into one word, so a lookup has one cache miss. */
+    /** Returns the index of the filter's word that has all bits of a key, so that a lookup has one cache miss. */
     private int word(long hash) {
         return (int) (((hash >>> 32) * filter.length) >>> 32);
     }
@@ -65,7 +65,7 @@ final class PackIndex {
         long probes = mix(hash);
         long bits = 0;
         for (int i = 0; i < PROBES; i++) {
-            bits |= 1L << (probes >>> (6 * i));
+            bits |= 1L << (probes >>> (6 * i)); // Each 6 bits of the hash select one of the word's 64 bits.
         }
         return bits;
     }
@@ -87,16 +87,16 @@ final class PackIndex {
 
     /** Returns the only block that can contain an object; -1 if the object sorts before all blocks. */
     int blockOf(Identity identity) {
-        int found = Collections.binarySearch(firsts, identity, Identity.ORDER);
-        return found >= 0 ? found : -found - 2;
+        int found = Collections.binarySearch(firstKeys, identity, Identity.ORDER);
+        return found >= 0 ? found : -found - 2; // The block before the insertion point.
     }
 
     int blocks() {
-        return firsts.size();
+        return firstKeys.size();
     }
 
     Identity first(int block) {
-        return firsts.get(block);
+        return firstKeys.get(block);
     }
 
     long offset(int block) {
@@ -104,7 +104,7 @@ final class PackIndex {
     }
 
     boolean mayHaveMessages(int block) {
-        return withMessages.get(block);
+        return blocksWithOutboxMessages.get(block);
     }
 
     long entries() {
@@ -114,7 +114,7 @@ final class PackIndex {
     void write(PackBytes to) {
         to.number(filter.length);
         for (long each : filter) {
-            to.room(Long.BYTES).putLong(each);
+            to.reserve(Long.BYTES).putLong(each);
         }
         to.number(entries).number(blocks());
         for (int i = 0; i < blocks(); i++) {
@@ -128,7 +128,7 @@ final class PackIndex {
         index.entries = PackBytes.number(from);
         for (int i = 0, blocks = PackBytes.count(from); i < blocks; i++) {
             index.addBlock(PackBytes.identity(from), PackBytes.number(from));
-            index.withMessages.set(i, PackBytes.number(from) != 0);
+            index.blocksWithOutboxMessages.set(i, PackBytes.number(from) != 0);
         }
         return index;
     }

@@ -65,7 +65,7 @@ public final class PackRemains {
         for (int i = 0; i < known.blocks(); i++) {
             int number = i;
             try {
-                PackBlock unused = pack.block(number);
+                PackBlock unused = pack.block(number); // Throws if the block is damaged.
                 blocks.add(() -> pack.block(number));
             } catch (StoreCorruptException damaged) {
                 addGap(known.first(i), i + 1 < known.blocks() ? known.first(i + 1) : null);
@@ -80,7 +80,7 @@ public final class PackRemains {
     private void scan(DirectAccess access, Snapshot snapshot) {
         Identity last = null;
         boolean isInGap = true;
-        boolean isAligned = false;
+        boolean isAtItemStart = false;
         for (long at = access.findRecord(snapshot, 0); at >= 0 && at < snapshot.bytes(); ) {
             long offset = at;
             Pack.Item item;
@@ -89,26 +89,26 @@ public final class PackRemains {
             } catch (StoreCorruptException damaged) {
                 at = access.findRecord(snapshot, offset + 1);
                 isInGap = true;
-                isAligned = false;
+                isAtItemStart = false;
                 continue;
             }
             if (item.type() == Pack.END && !isInGap) {
                 return;
             }
-            if (item.type() == Pack.BLOCK && isAligned) {
+            if (item.type() == Pack.BLOCK && isAtItemStart) {
                 blocks.add(
                         () -> new PackBlock(Pack.read(access, snapshot, offset).data()));
                 last = count(new PackBlock(item.data()), last, isInGap);
                 isInGap = false;
             }
-            isInGap &= item.type() != Pack.HEAD;
-            isAligned = true;
+            isInGap &= item.type() != Pack.HEAD; // No block precedes the head, so none is lost yet.
+            isAtItemStart = true;
             at = item.next();
         }
         addGap(last, null);
     }
 
-    /** Counts the entries of a block, and returns the identity of its last entry. */
+    /** Counts the entries of a block, notes the gap before it if there is one, and returns its last identity. */
     private Identity count(PackBlock block, @Nullable Identity previous, boolean endsGap) {
         Identity last = Objects.requireNonNull(block.next()).identity();
         if (endsGap) {

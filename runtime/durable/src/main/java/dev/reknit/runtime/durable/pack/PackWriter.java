@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one {@link Pack} into a snapshot file: the head, the blocks, the end mark, the index, and the offset of the
+ * Writes one {@link Pack} into a snapshot file: the head, the blocks, the end record, the index, and the offset of the
  * index.
  */
 public final class PackWriter {
@@ -25,7 +25,7 @@ public final class PackWriter {
     public PackWriter(SnapshotOutput output, List<Pack> bases, long maxEntries) {
 
         this.output = output;
-        this.keepsTombstones = !bases.isEmpty();
+        this.keepsTombstones = !bases.isEmpty(); // A tombstone only hides a removed object in older packs.
         this.index = PackIndex.forAtMost(maxEntries);
         bases.forEach(each -> bytes.number(each.snapshot().number()));
         flush(Pack.HEAD);
@@ -51,7 +51,7 @@ public final class PackWriter {
         previous = entry;
     }
 
-    /** Ends the pack; {@code names} are as {@link Packs#names} returns them. */
+    /** Ends the pack; {@code names} has the objects that later records may refer to, by their ids in the journal. */
     public void finish(Map<Long, Identity> names) {
         if (previous != null) {
             flush(Pack.BLOCK);
@@ -65,6 +65,7 @@ public final class PackWriter {
         flush(Pack.TRAILER);
     }
 
+    /** Writes the buffered bytes as a record of a type, preceded by {@link Pack#PART}s if they are too long for one. */
     private void flush(int type) {
         ByteBuffer data = bytes.take();
         do {

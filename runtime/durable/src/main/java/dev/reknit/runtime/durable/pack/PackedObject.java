@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The data of one object in a {@link Pack}. Recovery starts from a full state, which is the {@code image} or a
  * checkpoint file. It then applies the {@code records}, and finally the journal after the packs.
  *
- * @param number the object's number in the log
+ * @param number the object's id in the journal, which is the position of the record that created it
  * @param floor the position up to which records were discarded; an older checkpoint file cannot be brought up to date
  * @param file the number up to which checkpoint files are superseded by the image, or are invalid
  * @param last the position of the object's last compacted record
@@ -44,13 +44,13 @@ public record PackedObject(
      */
     public static final long CONTINUES = Long.MAX_VALUE;
 
-    /** A log record at its original position. */
+    /** A journal record that was copied into the pack, with its original position. */
     public record Carried(long position, int type, ByteBuffer data) {}
 
     /**
      * A whole state.
      *
-     * @param root the number of the object in its graph
+     * @param root the number of the durable object itself among its parts
      * @param hash the hash of the calls that the object has logged as commands
      * @param classes the descriptions of the state's classes, which neighbouring entries in a pack share
      * @param chunks the other records of the state, each with its type and length
@@ -85,7 +85,7 @@ public record PackedObject(
         return checkpoint.position() >= floor && checkpoint.number() > file;
     }
 
-    /** Returns whether recovery needs no checkpoint file. */
+    /** Returns whether recovery needs no checkpoint file: there is an image, or the records begin with the creation. */
     public boolean isSelfContained() {
         return image != null || (!records.isEmpty() && records.get(0).position == number);
     }

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packs that together replace the log of a store up to a position. The newest pack lists the others, so writing
+ * The packs that together replace the journal of a store up to a position. The newest pack lists the others, so writing
  * that pack atomically switches the store to a new set of packs. Immutable.
  *
  * @param all the packs, newest first
- * @param tombstones a {@linkplain TombstoneCopy second copy} of their tombstones, which only a repair reads; or null
+ * @param tombstones a {@linkplain TombstoneCopy second copy} of the entries of removed objects, for repairs; or null
  */
 public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones) {
     /** The packs of a store that was never compacted. */
@@ -37,7 +37,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         return entry == null ? null : entry.decode();
     }
 
-    /** Returns the effective entry of an object, or null. */
+    /** Returns the newest entry of an object, joined with the older ones that it continues; null if there is none. */
     public @Nullable PackEntry entry(Identity identity) {
         PackEntry found = null;
         for (Pack each : all) {
@@ -46,7 +46,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
                 return found;
             }
         }
-        return found == null ? null : found.over(null);
+        return found == null ? null : found.over(/* older= */ null);
     }
 
     /** Returns whether an object has an entry, or may have one in a damaged block. */
@@ -66,7 +66,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
 
     /** Passes all objects of intact blocks to a consumer, in order. */
     public void forEachIntact(Consumer<PackedObject> to) {
-        PackCursor cursor = new PackCursor(all, range -> {});
+        PackCursor cursor = new PackCursor(all, damagedRange -> {});
         for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
             if (!each.isTombstone()) {
                 to.accept(PackedObject.decode(each));
@@ -120,7 +120,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         }
     }
 
-    /** Returns the objects that were live at the compaction. Later records refer to them by number alone. */
+    /** Returns the objects that were live at the compaction, by the ids with which later records refer to them. */
     public Map<Long, Identity> names(Store store) {
         if (all.isEmpty()) {
             return Map.of();
@@ -128,7 +128,7 @@ public record Packs(List<Pack> all, long position, @Nullable Snapshot tombstones
         return all.get(0).indexDamage() == null ? all.get(0).names() : rebuildNames(store);
     }
 
-    /** Finds the names by reading the log and all packs. */
+    /** Computes {@link #names} by reading the journal and all packs. */
     public Map<Long, Identity> rebuildNames(Store store) {
         LogIndex later = new LogIndex();
         store.read(Math.max(store.first(), position + 1), later);

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  * array into the journal is much faster than writing the fields one by one. Guarded by the object's lock.
  */
 public final class Arguments {
-    /** The space for the entry, and for a count of 0 {@link Identities}. */
-    private static final int ROOM = Entry.BYTES + Integer.BYTES;
+    /**
+     * The space for the entry, and for an empty list of the arguments that are parts of the state ({@link Identities}).
+     */
+    private static final int HEADER_BYTES = Entry.BYTES + Integer.BYTES;
 
     private final ClassTable classes = new ClassTable();
-    private final CallEncoding encoding = new CallEncoding(classes, ROOM);
+    private final CallEncoding encoding = new CallEncoding(classes, HEADER_BYTES);
     private int length;
 
     /** Sets the classes that arguments may have. */
@@ -39,7 +41,7 @@ public final class Arguments {
      * @throws dev.reknit.StateCaptureException if an argument cannot be saved
      */
     public void end(CallEncoding.Known known) {
-        length = encoding.end(known) - ROOM;
+        length = encoding.end(known) - HEADER_BYTES;
     }
 
     /** Returns the objects reachable from the arguments of the last call. */
@@ -66,14 +68,14 @@ public final class Arguments {
     public void writeTo(ByteBuffer to, @Nullable UuidSecret secret, Identities identities) {
         byte[] bytes = encoding.bytes();
         if (secret == null && identities.isEmpty()) {
-            to.put(bytes, 0, ROOM + length);
+            to.put(bytes, 0, HEADER_BYTES + length);
         } else {
             to.put(bytes, 0, Entry.BYTES);
             if (secret != null) {
                 secret.write(to);
             }
             identities.write(to);
-            to.put(bytes, ROOM, length);
+            to.put(bytes, HEADER_BYTES, length);
         }
     }
 

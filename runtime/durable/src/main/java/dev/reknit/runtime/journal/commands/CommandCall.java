@@ -48,16 +48,16 @@ public final class CommandCall extends JournalGate.JournaledCall {
     private @Nullable JournaledMethod method;
 
     /** The call's time and randomness; null for a replayed call. */
-    private @Nullable RecordedInputs moment;
+    private @Nullable RecordedInputs newInputs;
 
     /** The index in the undo log of the first copy that was made when the scope was opened. */
-    private int opened;
+    private int copiesStart;
 
     /**
      * The objects reachable from the arguments. The call may have stored them, so the checkpoint that replaces its
      * entry must consider them.
      */
-    private List<Object> given = List.of();
+    private List<Object> argumentObjects = List.of();
 
     /**
      * The position to wait for: the position of the call's entry or of its abort record; 0 before either is appended.
@@ -65,7 +65,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
     private long position;
 
     /** Where the call's changes begin in the undo log; -1 before its body runs. */
-    private int mark = -1;
+    private int changesStart = -1;
 
     private long hashBefore;
     private long hashAfter;
@@ -74,7 +74,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
      * The hash of the values that the call writes. Null before the body runs, and if a replay will not compare the
      * written values.
      */
-    private @Nullable WrittenHash values;
+    private @Nullable WrittenHash writtenHash;
 
     /** The call as it is sent to a cluster, all of whose members apply it; null for a local call. */
     private OrderedCalls.@Nullable Sent ordered;
@@ -87,14 +87,14 @@ public final class CommandCall extends JournalGate.JournaledCall {
             Scope scope,
             @Nullable UndoLog log,
             @Nullable JournalOwner owner,
-            @Nullable RecordedInputs moment,
+            @Nullable RecordedInputs newInputs,
             @Nullable CurrentCall current,
             boolean waits) {
         super(scope);
         this.log = log;
         this.owner = owner;
         this.journal = owner == null ? null : owner.journal();
-        this.moment = moment;
+        this.newInputs = newInputs;
         this.current = current;
         this.waits = waits;
     }
@@ -105,29 +105,31 @@ public final class CommandCall extends JournalGate.JournaledCall {
         Journal journal = owner.journal();
         CurrentCall current = currentCall(journal.outermost(), scope);
 
-        RecordedInputs moment = journal.enter(current, method);
-        if (moment == null && !journal.takeReplaying()) {
+        RecordedInputs newInputs = journal.enter(current, method);
+        if (newInputs == null && !journal.takeReplaying()) {
+            // Nested in another call on this object, whose entry covers it.
             return new CommandCall(scope);
         }
-        if (moment != null && current.isFollowedBy(journal)) {
-            current.enter(journal, moment);
-            return new CommandCall(scope, null, null, moment, current, waits);
+        if (newInputs != null && current.isFollowedBy(journal)) {
+            current.enter(journal, newInputs);
+            // A standby replica repeats the primary's call with the same inputs, and writes no entry.
+            return new CommandCall(scope, null, null, newInputs, current, waits);
         }
         boolean isReused = waits && log.depth() == 1;
         CommandCall call = isReused ? journal.outermost() : null;
         if (call == null || call.scope() != scope) {
-            call = new CommandCall(scope, log, owner, moment, current, waits);
+            call = new CommandCall(scope, log, owner, newInputs, current, waits);
             if (isReused) {
                 journal.outermost(call);
             }
         }
-        call.reset(method, moment, from);
-        if (moment == null) {
+        call.reset(method, newInputs, from);
+        if (newInputs == null) {
             journal.reachReplayed(log);
             call.begin();
         } else {
             owner.beforeCall(log, from);
-            current.enter(journal, moment);
+            current.enter(journal, newInputs);
         }
         return call;
     }
@@ -155,15 +157,15 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (method != called) {
             method = called;
         }
-        if (moment != now) {
-            moment = now;
+        if (newInputs != now) {
+            newInputs = now;
         }
-        if (!given.isEmpty()) {
-            given = List.of();
+        if (!argumentObjects.isEmpty()) {
+            argumentObjects = List.of();
         }
-        opened = from;
+        copiesStart = from;
         position = 0;
-        mark = -1;
+        changesStart = -1;
         hashAfter = 0;
     }
 
@@ -172,9 +174,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (ordered != null) {
             return ordered.arguments();
         }
-        return moment == null || journal == null ? null : journal.arguments(Objects.requireNonNull(method));
+        return newInputs == null || journal == null ? null : journal.arguments(Objects.requireNonNull(method));
     }
 
+    /** Prepares the entry, after the woven method has written the arguments and before the body runs. */
     @Override
     public void written() {
         if (ordered != null) {
@@ -184,7 +187,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         journal.prepare(Objects.requireNonNull(method), Objects.requireNonNull(owner), Objects.requireNonNull(log));
         List<Object> objects = journal.given();
         if (!objects.isEmpty()) {
-            given = objects;
+            argumentObjects = objects;
         }
         if (method.isAwaitedByReaders()) {
             owner.beginsAwaited();
@@ -202,34 +205,34 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return Objects.requireNonNull(ordered).answer();
     }
 
-    /** Adds an undo entry that voids the call if its own scope or an enclosing scope is rolled back. */
+    /** Adds an undo entry that cancels the call if any scope rolls it back, and starts to hash the written values. */
     private void begin() {
         UndoLog log = Objects.requireNonNull(this.log);
         hashBefore = Objects.requireNonNull(journal).hash();
-        log.begin(1, 0);
+        log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(this);
-        log.end(given.isEmpty() ? CALL : CALL_WITH_OBJECTS);
-        mark = log.mark();
+        log.end(argumentObjects.isEmpty() ? CALL : CALL_WITH_OBJECTS);
+        changesStart = log.mark();
         WrittenHash hash = Objects.requireNonNull(owner).writtenHash();
-        if (values != hash) {
-            values = hash;
+        if (writtenHash != hash) {
+            writtenHash = hash;
         }
         if (hash != null) {
-            hash.begin(moment == null);
+            hash.begin(newInputs == null);
             log.beginRepeatable(hash);
         }
     }
 
     @Override
     public void forEach(Consumer<Object> to) {
-        given.forEach(to);
+        argumentObjects.forEach(to);
     }
 
     @Override
     public void failed(Throwable failure) {
         leave();
-        if (values != null) {
-            values.end();
+        if (writtenHash != null) {
+            writtenHash.end();
         }
         if (owner != null) {
             owner.forgetReferred();
@@ -240,7 +243,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
     @Override
     public void succeeded(@Nullable Object result) {
         leave();
-        if (mark >= 0) {
+        if (changesStart >= 0) {
             write(result);
         }
         long entry = position;
@@ -254,34 +257,36 @@ public final class CommandCall extends JournalGate.JournaledCall {
     }
 
     private void leave() {
-        if (values != null) {
+        if (writtenHash != null) {
             Objects.requireNonNull(log).endRepeatable();
         }
-        if (moment != null) {
+        if (newInputs != null) {
             Objects.requireNonNull(current).leave();
         }
     }
 
+    /** Hashes the call's effects, and appends its entry unless it is replayed. A failure rolls the call back. */
     private void write(@Nullable Object result) {
         Journal journal = Objects.requireNonNull(this.journal);
         try {
-            long outcome = Digest.of(result);
-            if (moment != null && CopyRules.isCopied(result)) {
+            long resultHash = Digest.of(result);
+            if (newInputs != null && CopyRules.isCopied(result)) {
+                // The result is untracked, and may be a part of the state that the caller can now change.
                 Objects.requireNonNull(owner).handedOut(Objects.requireNonNull(result));
             }
             UndoLog log = Objects.requireNonNull(this.log);
             Done done = journal.lastDone();
             if (journal.isOfFirstVersion()) {
-                done.digestAsFirstVersion(log, mark, hashBefore, outcome);
+                done.digestAsFirstVersion(log, changesStart, hashBefore, resultHash);
             } else {
-                done.digest(log, opened, mark, hashBefore, outcome, comparable());
-                if (moment != null && log.hasChangedTouchedCollection()) {
+                done.digest(log, copiesStart, changesStart, hashBefore, resultHash, comparableHash());
+                if (newInputs != null && log.hasChangedTouchedCollection()) {
                     done.forgetCollections();
                 }
             }
             hashAfter = done.after();
-            if (moment != null) {
-                append(journal, moment);
+            if (newInputs != null) {
+                append(journal, newInputs);
             }
             journal.keepDone();
         } catch (Throwable unwritten) {
@@ -304,12 +309,14 @@ public final class CommandCall extends JournalGate.JournaledCall {
      * Returns the hash of the written values, or null if another thread has written to the state meanwhile, since a
      * replay will lack that write.
      */
-    private @Nullable WrittenHash comparable() {
-        if (values != null && moment != null && Objects.requireNonNull(owner).isChangedOutside()) {
-            values.end();
+    private @Nullable WrittenHash comparableHash() {
+        if (writtenHash != null
+                && newInputs != null
+                && Objects.requireNonNull(owner).isChangedOutside()) {
+            writtenHash.end();
             return null;
         }
-        return values;
+        return writtenHash;
     }
 
     private void rolledBack() {
@@ -317,7 +324,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (journal.hash() == hashAfter) {
             journal.hash(hashBefore);
         }
-        if (moment == null) {
+        if (newInputs == null) {
             journal.takenBack();
         } else if (position != 0) {
             abort(journal);
@@ -325,24 +332,24 @@ public final class CommandCall extends JournalGate.JournaledCall {
     }
 
     /**
-     * Voids a call that has returned, because an enclosing call is rolled back. The enclosing call ends only when the
+     * Cancels a call that has returned, because an enclosing call is rolled back. The enclosing call ends only when the
      * abort record is durable.
      */
     private void abort(Journal journal) {
         try {
             position = journal.abort(position);
-        } catch (StoreException ended) {
+        } catch (StoreException storeFailed) {
             return; // The store has already reported the failure, and rejects every call from now on.
         }
         long aborted = position;
         Durability durability = Objects.requireNonNull(method).durability();
-        Objects.requireNonNull(log).afterwards(() -> awaitMark(journal, aborted, durability));
+        Objects.requireNonNull(log).afterwards(() -> awaitAbort(journal, aborted, durability));
     }
 
-    private static void awaitMark(Journal journal, long position, Durability durability) {
+    private static void awaitAbort(Journal journal, long position, Durability durability) {
         try {
             journal.log().await(position, durability);
-        } catch (StoreException ended) {
+        } catch (StoreException storeFailed) {
             // The store has already reported the failure.
         }
     }
@@ -365,6 +372,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         }
     }
 
+    /** Also reports the objects of the arguments as changed, through the call's {@link CommandCall#forEach}. */
     private static final class CallWithObjectsUndo extends CallUndo {
         @Override
         protected boolean isAboutState() {

@@ -5,7 +5,10 @@ import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.SameInputs;
 import org.jspecify.annotations.Nullable;
 
-/** The {@linkplain dev.reknit.runtime.durable command} that a thread is running. Each thread has one instance. */
+/**
+ * The {@linkplain dev.reknit.runtime.durable command} that a thread is running, with its <i>inputs</i>: the recorded
+ * time and randomness. Each thread has one instance.
+ */
 public final class CurrentCall {
     private static final ThreadLocal<CurrentCall> THREADS = Unloading.threadLocal(CurrentCall::new);
 
@@ -15,10 +18,10 @@ public final class CurrentCall {
     private @Nullable Journal journal;
 
     /**
-     * The inputs of the call. Null if they are the instance that the journal reuses for all its calls, because storing
-     * a reference costs a memory fence with G1.
+     * The inputs of the call. Left null if they are {@link Journal#inputs}, to save a reference store, which costs a
+     * memory fence with the G1 collector.
      */
-    private @Nullable RecordedInputs moment;
+    private @Nullable RecordedInputs callInputs;
 
     /** The inputs of a call that all replicas make, which need not be journaled; null if there is none. */
     private @Nullable RecordedInputs shared;
@@ -27,7 +30,7 @@ public final class CurrentCall {
      * The journal of the standby that is executing the replicated call, to which nothing is appended; null while the
      * primary executes the call.
      */
-    private @Nullable Journal follower;
+    private @Nullable Journal standbyJournal;
 
     private CurrentCall() {}
 
@@ -41,7 +44,7 @@ public final class CurrentCall {
     }
 
     private @Nullable RecordedInputs inputs() {
-        return moment == null && journal != null ? journal.inputs() : moment;
+        return callInputs == null && journal != null ? journal.inputs() : callInputs;
     }
 
     /** Returns the journal of the command; null if there is none. */
@@ -54,54 +57,55 @@ public final class CurrentCall {
         return used ? THREADS.get().journal : null;
     }
 
-    public void enter(Journal journal, RecordedInputs moment) {
+    public void enter(Journal journal, RecordedInputs callInputs) {
         used = true;
         this.journal = journal;
-        this.moment = moment == journal.inputs() ? null : moment;
+        this.callInputs = callInputs == journal.inputs() ? null : callInputs;
     }
 
     public void leave() {
         journal = null;
-        moment = shared;
+        callInputs = shared;
     }
 
     public @Nullable RecordedInputs shared() {
         return shared;
     }
 
+    /** Returns whether this thread is repeating a call on the standby replica that has the given journal. */
     public boolean isFollowedBy(Journal standby) {
-        return follower == standby;
+        return standbyJournal == standby;
     }
 
     /** Sets the inputs for the call of one replica. Closing the result restores the previous ones. */
     public SameInputs.Use repeat(@Nullable Journal within, RecordedInputs inputs, @Nullable Journal standby) {
         Journal journalBefore = journal;
-        Journal followerBefore = follower;
-        RecordedInputs momentBefore = moment;
+        Journal standbyBefore = standbyJournal;
+        RecordedInputs inputsBefore = callInputs;
         RecordedInputs sharedBefore = shared;
         used = true;
         journal = within;
-        follower = standby;
-        moment = inputs;
+        standbyJournal = standby;
+        callInputs = inputs;
         shared = inputs;
         return () -> {
             journal = journalBefore;
-            follower = followerBefore;
-            moment = momentBefore;
+            standbyJournal = standbyBefore;
+            callInputs = inputsBefore;
             shared = sharedBefore;
         };
     }
 
     /** Runs a task as if this thread were in no journaled call. */
-    void apart(Runnable task) {
+    void runOutsideOfCall(Runnable task) {
         Journal journalBefore = journal;
-        RecordedInputs momentBefore = moment;
+        RecordedInputs inputsBefore = callInputs;
         leave();
         try {
             task.run();
         } finally {
             journal = journalBefore;
-            moment = momentBefore;
+            callInputs = inputsBefore;
         }
     }
 }

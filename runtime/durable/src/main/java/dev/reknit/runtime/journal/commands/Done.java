@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * call's {@link Entry}, to detect that it has had another effect than the original. Guarded by the object's lock.
  */
 public final class Done {
-    private static final int WRITTEN_FROM = Long.SIZE - WrittenHash.BITS;
+    private static final int WRITTEN_SHIFT = Long.SIZE - WrittenHash.BITS;
 
     private final Digests digests = new Digests();
 
@@ -32,26 +32,27 @@ public final class Done {
     /**
      * Computes the digest of a call.
      *
-     * @param opened where the copies for the call begin in the undo log
-     * @param mark where its changes begin
+     * @param copiesStart where the copies for the call begin in the undo log
+     * @param changesStart where its changes begin
      * @param before the hash of the earlier calls
      * @param outcome the hash of its result
      * @param values has the values that were put into collections; null if the written values are unknown
      */
-    void digest(UndoLog log, int opened, int mark, long before, long outcome, @Nullable WrittenHash values) {
-        log.digestSince(opened, mark, digests, values);
+    void digest(
+            UndoLog log, int copiesStart, int changesStart, long before, long outcome, @Nullable WrittenHash values) {
+        log.digestSince(copiesStart, changesStart, digests, values);
         long changes = digests.collections();
         int folded = (int) (changes ^ changes >>> Integer.SIZE);
         set(
                 Digest.mix(Digest.mix(before, digests.fields()), outcome),
-                folded == 0 && changes != 0 ? 1 : folded,
+                folded == 0 && changes != 0 ? 1 : folded, // 0 is reserved for an unknown hash.
                 values == null ? WrittenHash.UNKNOWN : values.value());
         whole = values != null && values.isWhole();
     }
 
     /** Computes the digest as the first format of the journal did. */
-    void digestAsFirstVersion(UndoLog log, int mark, long before, long outcome) {
-        set(Digest.mix(Digest.mix(before, log.digestSince(mark)), outcome), 0, WrittenHash.UNKNOWN);
+    void digestAsFirstVersion(UndoLog log, int changesStart, long before, long outcome) {
+        set(Digest.mix(Digest.mix(before, log.digestSince(changesStart)), outcome), 0, WrittenHash.UNKNOWN);
     }
 
     /** Notes that the call has changed an untracked collection, which recovery may restore as a tracked one. */
@@ -76,7 +77,7 @@ public final class Done {
      * the new values counts as unknown.
      */
     public long after() {
-        return replaced ^ written << WRITTEN_FROM;
+        return replaced ^ written << WRITTEN_SHIFT;
     }
 
     /**
@@ -86,27 +87,28 @@ public final class Done {
      * That happens between classes woven by the build and by the agent, or for a list that a stream created. In that
      * case, the replay has diverged only if the old values are equal and the new values differ.
      */
-    boolean isAs(Entry first) {
-        if (!first.returned()) {
-            return true;
+    boolean isAs(Entry original) {
+        if (!original.returned()) {
+            return true; // An entry of the first format has no hash of its own effects.
         }
-        long difference = first.after() ^ replaced;
+        // If the old values are equal, this leaves only the original's hash of the new values, in the upper bits.
+        long difference = original.after() ^ replaced;
         boolean replacedSame = difference << WrittenHash.BITS == 0;
-        boolean wroteOther = WrittenHash.differ(difference >>> WRITTEN_FROM, written);
-        if ((first.collections() == 0) != (collections == 0)) {
+        boolean wroteOther = WrittenHash.differ(difference >>> WRITTEN_SHIFT, written);
+        if ((original.collections() == 0) != (collections == 0)) {
             return !(replacedSame && wroteOther);
         }
-        return replacedSame && first.collections() == collections && !wroteOther;
+        return replacedSame && original.collections() == collections && !wroteOther;
     }
 
     /**
      * Returns whether {@link #isAs} would have detected any difference from the original call. The comparison is
      * incomplete if the call copied objects.
      */
-    boolean isComparedWhole(Entry first) {
+    boolean isComparedWhole(Entry original) {
         return whole
-                && first.collections() != 0
+                && original.collections() != 0
                 && collections != 0
-                && WrittenHash.areComparable((first.after() ^ replaced) >>> WRITTEN_FROM, written);
+                && WrittenHash.areComparable((original.after() ^ replaced) >>> WRITTEN_SHIFT, written);
     }
 }

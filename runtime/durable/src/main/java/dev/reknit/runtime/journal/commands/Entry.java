@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fixed fields before the arguments in the record of a {@linkplain dev.reknit.runtime.durable command}.
  *
- * @param object the number of the object
- * @param method the number of the method in the object's preceding declaration
+ * @param object the object's id in the journal
+ * @param method the index of the method in the object's preceding declaration record
  * @param millis the time of the call, in ms since 1970-01-01T00:00Z
  * @param nanos that time by {@link System#nanoTime}
  * @param seed of the call's random numbers
@@ -45,12 +45,12 @@ public record Entry(
      * secret.
      */
     public static void write(
-            byte[] to, long object, int method, RecordedInputs moment, long before, long after, int collections) {
+            byte[] to, long object, int method, RecordedInputs inputs, long before, long after, int collections) {
         LONGS.set(to, 0, object);
-        INTS.set(to, 8, moment.secretIfUsed() == null ? method : method | RecordType.SECRET_FLAG);
-        LONGS.set(to, 12, moment.millis());
-        LONGS.set(to, 20, moment.nanos());
-        LONGS.set(to, 28, moment.seed());
+        INTS.set(to, 8, inputs.secretIfUsed() == null ? method : method | RecordType.SECRET_FLAG);
+        LONGS.set(to, 12, inputs.millis());
+        LONGS.set(to, 20, inputs.nanos());
+        LONGS.set(to, 28, inputs.seed());
         LONGS.set(to, 36, before);
         LONGS.set(to, 44, after);
         INTS.set(to, 52, collections);
@@ -71,7 +71,7 @@ public record Entry(
                 secret == null ? null : UuidSecret.read(secret));
     }
 
-    RecordedInputs moment(@Nullable Region region) {
+    RecordedInputs inputs(@Nullable Region region) {
         return new RecordedInputs(millis, nanos, seed, secret, region);
     }
 }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps a method that the journal declares to the current method that replays its entries. Parameters are matched by
- * name; by position if a stored name no longer exists, or the names are unknown.
+ * name. They are matched by position if a stored name no longer exists, or the names are unknown.
  *
  * @param method the current method; null if there is none
  * @param entry the name and version in the entries
  * @param stored the parameters in the entries
  * @param today the parameters of the current method, under the names that the entries use
  * @param generic the generic types to which the arguments are converted
- * @param lost the names of the stored parameters that match none, by name or by position
+ * @param lost the names of the stored parameters that match no current parameter
  */
 public record EntryInvoker(
         @Nullable JournaledMethod method,
@@ -30,21 +30,22 @@ public record EntryInvoker(
     public static EntryInvoker of(DeclaredMethod declared, JournaledMethods methods) {
         String entry = "\"" + declared.name() + "\" version " + declared.version();
         JournaledMethod method = methods.find(entry);
-        List<String> before = declared.parameters();
-        CallShape stored = CallShape.of(entry, before, types(declared.descriptor()));
+        List<String> storedNames = declared.parameters();
+        CallShape stored = CallShape.of(entry, storedNames, types(declared.descriptor()));
         if (method == null) {
             return new EntryInvoker(null, entry, stored, stored, ParameterTypes.NONE, List.of());
         }
         List<String> names = names(method);
         List<String> types = types(method.descriptor());
+        // Arguments are converted only if the generic types have changed since the declaration.
         ParameterTypes generic = method.generic().since(declared.generic());
-        if (hasNames(before) && names.containsAll(before)) {
+        if (hasNames(storedNames) && names.containsAll(storedNames)) {
             return new EntryInvoker(method, entry, stored, CallShape.of(entry, names, types), generic, List.of());
         }
-        if (names.size() == before.size()) {
-            return new EntryInvoker(method, entry, stored, CallShape.of(entry, before, types), generic, List.of());
+        if (names.size() == storedNames.size()) {
+            return new EntryInvoker(method, entry, stored, CallShape.of(entry, storedNames, types), generic, List.of());
         }
-        List<String> lost = new ArrayList<>(before);
+        List<String> lost = new ArrayList<>(storedNames);
         lost.removeAll(names);
         return new EntryInvoker(method, entry, stored, CallShape.of(entry, names, types), generic, lost);
     }

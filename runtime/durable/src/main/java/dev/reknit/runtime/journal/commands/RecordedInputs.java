@@ -41,11 +41,11 @@ public final class RecordedInputs {
      * The original inputs that this instance repeats, which must record any reading of the region; null if this
      * instance is not a repetition.
      */
-    private @Nullable RecordedInputs first;
+    private @Nullable RecordedInputs repeated;
 
-    private long readings;
+    private long nanoReadings;
     private @Nullable RandomGenerator numbers;
-    private long seeds;
+    private long seedCount;
 
     /**
      * The inputs of the enclosing call, from whose secret this call's secret is derived; null if there is no enclosing
@@ -56,11 +56,11 @@ public final class RecordedInputs {
     private long indexInOuter;
 
     /** Whether these are the inputs of a new, outermost call. Only such inputs may generate a secret. */
-    private boolean original;
+    private boolean mayGenerateSecret;
 
     private @Nullable UuidSecret secret;
-    private long uuids;
-    private long blocks;
+    private long uuidCount;
+    private long secureBlockCount;
 
     /**
      * The generator that replays the UUIDs of an entry without a secret, as releases before format 4 generated them.
@@ -71,7 +71,7 @@ public final class RecordedInputs {
     public RecordedInputs(long seed) {
         this.millis = System.currentTimeMillis();
         this.seed = seed;
-        this.original = true;
+        this.mayGenerateSecret = true;
     }
 
     /** Resets these inputs for the next call, which begins now. */
@@ -80,12 +80,12 @@ public final class RecordedInputs {
         seed = nextSeed;
         hasNanos = false;
         region = null;
-        readings = 0;
+        nanoReadings = 0;
         numbers = null;
         secret = null;
-        uuids = 0;
-        blocks = 0;
-        seeds = 0;
+        uuidCount = 0;
+        secureBlockCount = 0;
+        seedCount = 0;
         return this;
     }
 
@@ -108,15 +108,15 @@ public final class RecordedInputs {
 
     /** Returns a copy of these inputs that repeats the same values from the start, for another replica. */
     public RecordedInputs again() {
-        RecordedInputs same = new RecordedInputs(millis, nanos(), seed, null, null);
-        same.first = this;
+        RecordedInputs same = new RecordedInputs(millis, nanos(), seed, /* secret= */ null, /* region= */ null);
+        same.repeated = this;
         return same;
     }
 
     /** Returns the inputs of a nested call: the same time, and different random numbers for each such call. */
     public RecordedInputs next() {
-        long index = seeds;
-        RecordedInputs nested = new RecordedInputs(millis, nanos(), nextSeed(), null, null);
+        long index = seedCount;
+        RecordedInputs nested = new RecordedInputs(millis, nanos(), nextSeed(), /* secret= */ null, /* region= */ null);
         nested.outer = this;
         nested.indexInOuter = index;
         return nested;
@@ -147,7 +147,7 @@ public final class RecordedInputs {
     public Region region() {
         Region known = region;
         if (known == null) {
-            known = first == null ? Region.now() : first.region();
+            known = repeated == null ? Region.now() : repeated.region();
             region = known;
         }
         return known;
@@ -164,14 +164,14 @@ public final class RecordedInputs {
             nanos = System.nanoTime();
             hasNanos = true;
         }
-        return nanos + STEP_NANOS * readings++;
+        return nanos + STEP_NANOS * nanoReadings++;
     }
 
     /** Returns the call's generator of random numbers. */
     public RandomGenerator numbers() {
         RandomGenerator known = numbers;
         if (known == null) {
-            known = new SplittableRandom(Digest.mix(seed, 1));
+            known = new SplittableRandom(Digest.mix(seed, 1)); // 1, 2 and 3 separate the three uses of the seed.
             numbers = known;
         }
         return known;
@@ -179,14 +179,14 @@ public final class RecordedInputs {
 
     /** Returns a new seed for a generator that the application creates. */
     public long nextSeed() {
-        return Digest.mix(Digest.mix(seed, 2), seeds++);
+        return Digest.mix(Digest.mix(seed, 2), seedCount++);
     }
 
     /** Returns the call's next UUID of version 4. */
     public UUID nextUuid() {
         UuidSecret known = secret();
         if (known != null) {
-            return known.uuid(uuids++);
+            return known.uuid(uuidCount++);
         }
         if (legacyUuids == null) {
             legacyUuids = new SplittableRandom(Digest.mix(seed, 3));
@@ -198,7 +198,7 @@ public final class RecordedInputs {
     boolean nextSecureBytes(byte[] bytes) {
         UuidSecret known = secret();
         for (int at = 0; known != null && at < bytes.length; ) {
-            byte[] block = known.block(blocks++);
+            byte[] block = known.block(secureBlockCount++);
             int length = Math.min(block.length, bytes.length - at);
             System.arraycopy(block, 0, bytes, at, length);
             at += length;
@@ -215,10 +215,10 @@ public final class RecordedInputs {
         if (secret != null) {
             return secret;
         }
-        if (original) {
+        if (mayGenerateSecret) {
             secret = UuidSecret.generate();
-        } else if (first != null) {
-            secret = first.secret();
+        } else if (repeated != null) {
+            secret = repeated.secret();
         } else if (outer != null) {
             UuidSecret ofOuter = outer.secret();
             secret = ofOuter == null ? null : ofOuter.nested(indexInOuter);

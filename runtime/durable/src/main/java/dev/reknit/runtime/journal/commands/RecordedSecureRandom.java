@@ -15,13 +15,14 @@ public final class RecordedSecureRandom extends SecureRandom {
     /** Whether the application has seeded SHA1PRNG before its first use, to get a reproducible sequence. */
     private boolean seeded;
 
-    private boolean unused;
+    /** Whether the call has created the generator, and has not used {@link #nextBytes(byte[])} yet. */
+    private boolean isFresh;
 
     /** Wraps a generator. {@code fresh} is true if the current call has just created the generator. */
     public RecordedSecureRandom(SecureRandom original, boolean fresh) {
         super(null, original.getProvider());
         this.original = original;
-        this.unused = fresh;
+        this.isFresh = fresh;
     }
 
     @Override
@@ -29,7 +30,7 @@ public final class RecordedSecureRandom extends SecureRandom {
         if (seeded || !drawRecorded(bytes)) {
             original.nextBytes(bytes);
         }
-        unused = false;
+        isFresh = false;
     }
 
     @Override
@@ -66,7 +67,7 @@ public final class RecordedSecureRandom extends SecureRandom {
     }
 
     private void noteSeed() {
-        seeded |= unused && getAlgorithm().equals("SHA1PRNG");
+        seeded |= isFresh && getAlgorithm().equals("SHA1PRNG");
     }
 
     @Override

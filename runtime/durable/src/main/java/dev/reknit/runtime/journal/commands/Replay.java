@@ -30,22 +30,22 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the logged calls of one object again, in order, without logging them again. Skips the
- * {@linkplain dev.reknit.runtime.durable void} ones. A replay can be repeated from the same state with the same result,
- * so a crash during it does no harm.
+ * Runs the logged calls of one object again, in order, without logging them again. Skips those that an abort record has
+ * cancelled, and reports those that <i>diverge</i>: their effects have another hash than the original's. A replay can
+ * be repeated from the same state with the same result, so a crash during it does no harm.
  */
 public final class Replay implements RecordReader {
     private final Journal journal;
     private final Object self;
     private final LoggedObject logged;
-    private final long after;
+    private final long checkpointPosition;
     private final ReplayListener listener;
     private final StateTypes types;
-    private final LongFunction<@Nullable Object> objects;
+    private final LongFunction<@Nullable Object> partsByNumber;
     private CallDecoding arguments;
 
     /** The invokers, indexed by the method numbers of the last declaration. */
-    private final List<EntryInvoker> runners = new ArrayList<>();
+    private final List<EntryInvoker> invokers = new ArrayList<>();
 
     private byte[] bytes = new byte[1024];
 
@@ -55,7 +55,7 @@ public final class Replay implements RecordReader {
      */
     private boolean isDeclared;
 
-    private long done;
+    private long replayedCalls;
     private long diverged;
 
     /** The methods that have diverged. */
@@ -64,10 +64,10 @@ public final class Replay implements RecordReader {
     /** The methods for which a call could be compared only in part. */
     private final Set<JournaledMethod> uncompared = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
-    private long lastRun;
+    private long lastReplayedPosition;
 
     /** The invoker of the call that was replayed last; null before the first call. */
-    private @Nullable EntryInvoker lastRunner;
+    private @Nullable EntryInvoker lastInvoker;
 
     /** The time zone and locales of the original calls; null if they were not recorded. */
     private @Nullable Region region;
@@ -76,16 +76,16 @@ public final class Replay implements RecordReader {
             Journal journal,
             Object self,
             LoggedObject logged,
-            long after,
+            long checkpointPosition,
             StateTypes types,
-            LongFunction<@Nullable Object> objects,
+            LongFunction<@Nullable Object> partsByNumber,
             ReplayListener listener) {
         this.journal = journal;
         this.self = self;
         this.logged = logged;
-        this.after = after;
+        this.checkpointPosition = checkpointPosition;
         this.types = types;
-        this.objects = objects;
+        this.partsByNumber = partsByNumber;
         this.arguments = new CallDecoding(types);
         this.listener = listener;
     }
@@ -97,8 +97,8 @@ public final class Replay implements RecordReader {
      * @throws StoreException if the journal cannot be read
      */
     public ReplayResult run(RecordSource records) {
-        CurrentCall.ofThread().apart(() -> records.read(after, this));
-        return new ReplayResult(done, diverged);
+        CurrentCall.ofThread().runOutsideOfCall(() -> records.read(checkpointPosition, this));
+        return new ReplayResult(replayedCalls, diverged);
     }
 
     @Override
@@ -121,9 +121,9 @@ public final class Replay implements RecordReader {
      * classes, or are added to them.
      */
     private void declared(Declaration declaration, byte[] classes) {
-        runners.clear();
+        invokers.clear();
         for (DeclaredMethod each : declaration.methods()) {
-            runners.add(EntryInvoker.of(each, journal.methods()));
+            invokers.add(EntryInvoker.of(each, journal.methods()));
         }
         region = declaration.region();
         if (declaration.isAnew()) {
@@ -135,34 +135,36 @@ public final class Replay implements RecordReader {
 
     private void call(long position, Entry entry, ByteBuffer data) {
         checkBefore(position, entry);
-        EntryInvoker runner = runner(position, entry);
+        EntryInvoker invoker = invoker(position, entry);
         Map<Integer, Long> numbers = entry.returned() ? Identities.read(data) : Map.of();
         try {
-            Map<Integer, Object> known = Identities.find(numbers, objects, position, runner);
-            run(position, entry, method(position, runner), arguments(position, runner, known, data), known.values());
+            Map<Integer, Object> known = Identities.find(numbers, partsByNumber, position, invoker);
+            run(position, entry, method(position, invoker), arguments(position, invoker, known, data), known.values());
         } catch (ReplayException impossible) {
-            if (!listener.isGivenUp(position)) {
+            if (!listener.isGivenUp(position)) { // Only the user may allow an entry to be discarded.
                 throw impossible;
             }
             Throwable cause = impossible.getCause();
-            listener.givenUp(position, runner.called(), cause == null ? impossible : cause);
+            listener.givenUp(position, invoker.called(), cause == null ? impossible : cause);
             journal.abort(position);
             return;
         }
-        lastRun = position;
-        lastRunner = runner;
-        listener.progress(++done);
+        lastReplayedPosition = position;
+        lastInvoker = invoker;
+        listener.progress(++replayedCalls);
     }
 
     /** Checks that the replay so far has produced the state that the original call started from. */
     private void checkBefore(long position, Entry entry) {
         boolean same = entry.before() == journal.hash();
-        if (!same && isDeclared && logged.hasAbortedBetween(Math.max(after, lastRun), position)) {
+        if (!same
+                && isDeclared
+                && logged.hasAbortedBetween(Math.max(checkpointPosition, lastReplayedPosition), position)) {
             // The original call ran after a call that was later rolled back by an enclosing call on another object.
             journal.hash(entry.before());
             same = true;
         }
-        if (lastRun == 0 && !(isDeclared && same)) {
+        if (lastReplayedPosition == 0 && !(isDeclared && same)) {
             throw new ReplayException(
                     position,
                     "the first call after the checkpoint",
@@ -170,10 +172,11 @@ public final class Replay implements RecordReader {
                     null);
         }
         if (!same) {
-            diverged(lastRun, lastRunner == null ? "nothing" : lastRunner.called(), entry.before());
+            diverged(lastReplayedPosition, lastInvoker == null ? "nothing" : lastInvoker.called(), entry.before());
         }
     }
 
+    /** Reports a divergence, and continues with the original's hash, so that later calls can still be compared. */
     private void diverged(long position, String method, long hash) {
         journal.hash(hash);
         diverged++;
@@ -182,29 +185,29 @@ public final class Replay implements RecordReader {
         }
     }
 
-    private EntryInvoker runner(long position, Entry entry) {
-        if (entry.method() >= runners.size()) {
+    private EntryInvoker invoker(long position, Entry entry) {
+        if (entry.method() >= invokers.size()) {
             throw new ReplayException(
                     position, "method " + entry.method(), "the journal has no earlier declaration of its method", null);
         }
-        return runners.get(entry.method());
+        return invokers.get(entry.method());
     }
 
-    public static JournaledMethod method(long position, EntryInvoker runner) {
-        JournaledMethod method = runner.method();
+    public static JournaledMethod method(long position, EntryInvoker invoker) {
+        JournaledMethod method = invoker.method();
         if (method == null) {
             throw new ReplayException(
                     position,
-                    runner.entry(),
+                    invoker.entry(),
                     "no @Journaled method of the class has this name and version. Add one, which may be"
                             + " private, to replay the old entries",
                     null);
         }
-        if (!runner.lost().isEmpty()) {
+        if (!invoker.lost().isEmpty()) {
             throw new ReplayException(
                     position,
-                    runner.entry(),
-                    method + " has no parameter " + String.join(", ", runner.lost())
+                    invoker.entry(),
+                    method + " has no parameter " + String.join(", ", invoker.lost())
                             + ", which the entry has, and another number of parameters. Give the method the next"
                             + " version, @Journaled(version = " + (method.version() + 1)
                             + "), and keep the former method to replay the old entries; it may be private",
@@ -214,26 +217,26 @@ public final class Replay implements RecordReader {
     }
 
     private @Nullable Object[] arguments(
-            long position, EntryInvoker runner, Map<Integer, Object> known, ByteBuffer data) {
+            long position, EntryInvoker invoker, Map<Integer, Object> known, ByteBuffer data) {
         int length = data.remaining();
         if (bytes.length < length) {
             bytes = new byte[length * 2];
         }
         data.get(bytes, 0, length);
         try {
-            @Nullable Object[] values = arguments.arguments(bytes, 0, length, runner.stored(), runner.today(), known);
-            runner.generic().convert(values, known.values());
+            @Nullable Object[] values = arguments.arguments(bytes, 0, length, invoker.stored(), invoker.today(), known);
+            invoker.generic().convert(values, known.values());
             return values;
         } catch (StateReadException unreadable) {
             throw new ReplayException(
-                    position, runner.entry(), "its arguments cannot be read: " + unreadable.getMessage(), unreadable);
+                    position, invoker.entry(), "its arguments cannot be read: " + unreadable.getMessage(), unreadable);
         }
     }
 
     private void run(
             long position, Entry entry, JournaledMethod method, @Nullable Object[] values, Collection<Object> parts) {
         CurrentCall current = CurrentCall.ofThread();
-        current.enter(journal, entry.moment(region));
+        current.enter(journal, entry.inputs(region));
         journal.replayNext(entry, parts);
         Throwable thrown = null;
         try {
@@ -243,7 +246,7 @@ public final class Replay implements RecordReader {
         } finally {
             current.leave();
         }
-        if (journal.takeReplaying()) {
+        if (journal.takeReplaying()) { // The gate would have cleared the flag that replayNext has set.
             throw new ReplayException(
                     position, method.toString(), "it did not run: the call was intercepted before its body", thrown);
         }
@@ -256,8 +259,9 @@ public final class Replay implements RecordReader {
     }
 
     /**
-     * Compares a replayed call with its entry, and reports a divergence. An entry of the first format has no hash of
-     * its own effects, so {@link #checkBefore} checks such a call against the next entry.
+     * Compares a replayed call with its entry, and reports a divergence. An entry of the first format, which was
+     * written before its call ran, has no hash of its own effects, so {@link #checkBefore} checks such a call against
+     * the next entry.
      */
     private void compare(long position, Entry entry, JournaledMethod method) {
         Done now = journal.lastDone();

@@ -18,7 +18,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decoded record of a journal. Recovery, compaction, restores and the tools all read records through this type.
+ * A decoded record of a journal. Recovery, compaction, restores and the tools all read records through this type. The
+ * <i>number</i> of a durable object is its id in the journal.
  *
  * <p>A record is a view: it shares the bytes that it was read from, and is valid only as long as those bytes are valid,
  * which is usually until the {@link RecordReader} returns. Fields that are costly to decode are decoded on request.
@@ -89,7 +90,7 @@ public sealed interface JournalRecord {
         /** Returns the descriptions of the classes of arguments. */
         public byte[] classes() {
             ByteBuffer rest = data.duplicate();
-            Declaration.read(rest);
+            Declaration.read(rest); // Skips to the classes.
             return bytes(rest);
         }
     }
@@ -100,6 +101,7 @@ public sealed interface JournalRecord {
      * @param hasReturned false for the calls of older stores, which were logged before they ran
      */
     record Call(long position, boolean hasReturned, ByteBuffer data) implements OfObject {
+        // The offsets of the fields in the data.
         private static final int METHOD = 8;
         private static final int MILLIS = 12;
         private static final int NANOS = 20;
@@ -188,7 +190,7 @@ public sealed interface JournalRecord {
     }
 
     /**
-     * Voids an earlier record that was rolled back.
+     * Cancels an earlier record that was rolled back.
      *
      * @param target the position of a call, or of the last part of a checkpoint
      */
@@ -238,7 +240,8 @@ public sealed interface JournalRecord {
     }
 
     /**
-     * A list of the checkpoint files or tombstones of some objects. It is decoded by the layer that writes those files.
+     * A list of the checkpoint files or tombstones (removals) of some objects. It is decoded by the layer that writes
+     * those files.
      */
     record Directory(long position, ByteBuffer data) implements JournalRecord {}
 
