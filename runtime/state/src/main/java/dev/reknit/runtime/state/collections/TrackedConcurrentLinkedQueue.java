@@ -210,13 +210,16 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public boolean remove(@Nullable Object o) {
-        if (o == null || UndoLog.current() == null) {
+        UndoLog log = UndoLog.current();
+        if (o == null || log == null) {
             return o != null && reportWrite(nodes.change(all -> all.removeFirstOccurrence(o)));
         }
-        for (Iterator<E> each = iterator(); each.hasNext(); ) {
-            if (o.equals(each.next())) {
-                each.remove();
-                return true;
+        int index = 0;
+        for (E each : this) {
+            if (!o.equals(each)) {
+                index++;
+            } else if (Change.logged(this, new Taken(nodes), log).take(each, index)) {
+                return true; // Otherwise another thread has taken that element meanwhile.
             }
         }
         return false;
