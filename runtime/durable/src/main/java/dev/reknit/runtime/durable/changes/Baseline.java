@@ -26,7 +26,7 @@ public final class Baseline {
 
     private volatile State state = State.DETACHED;
 
-    /** The position of the saved state; {@link #NONE} unless the state is {@code SAVED}. */
+    /** The journal position of the saved state; {@link #NONE} unless the state is {@code SAVED}. */
     private long position = NONE;
 
     /** The position of a durable checkpoint file, until {@link #adoptFile} adopts the file. */
@@ -66,6 +66,7 @@ public final class Baseline {
         }
     }
 
+    /** Notes that the store has no data of the object yet. */
     public void constructed() {
         position = NONE;
         state = State.CONSTRUCTED;
@@ -87,8 +88,8 @@ public final class Baseline {
         }
     }
 
-    void logged(long record) {
-        moveTo(record);
+    void logged(long recordPosition) {
+        moveTo(recordPosition);
         loggedSinceFile = true;
     }
 
@@ -116,10 +117,10 @@ public final class Baseline {
     boolean adoptFile() {
         long file = writtenFile;
         writtenFile = NONE;
-        boolean isAhead = file > position;
+        boolean isAheadOfJournal = file > position;
         if (!loggedSinceFile) {
             moveTo(file);
         }
-        return isAhead;
+        return isAheadOfJournal;
     }
 }

@@ -13,8 +13,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from the undo log which {@linkplain dev.reknit.runtime.durable parts} of one durable object a call has changed.
- * Guarded by the object's lock.
+ * Reads from the undo log which {@linkplain dev.reknit.runtime.durable parts} of one durable object a call has changed,
+ * and adds them to the {@link PendingChanges}. The log reports a tracked part as <i>changed</i>. It reports an
+ * untracked part as <i>copied</i> if it has copied the part as a precaution, so that only a comparison shows a change.
+ * A part is <i>touched</i> if the log itself has found that unwoven code changed it. Guarded by the object's lock.
  */
 public final class CallChanges implements ChangedObjects {
     private final ObjectTable table;
@@ -24,13 +26,13 @@ public final class CallChanges implements ChangedObjects {
     private Source source = Source.ORDINARY;
 
     /** Whether the entries that are being read contain a change. */
-    private boolean any;
+    private boolean foundChange;
 
     /**
      * Whether an earlier read has found a change of the running call. This is remembered because a part that was
      * compared looks unchanged the next time.
      */
-    private boolean anySoFar;
+    private boolean foundEarlier;
 
     /** Whether the last read has met an object that may belong to another durable object. */
     private boolean metForeign;
@@ -70,9 +72,9 @@ public final class CallChanges implements ChangedObjects {
     }
 
     /** Reads the entries of an outermost call on the object, and returns whether the call has changed anything. */
-    public boolean readOutermost(Source of, UndoLog log, int from) {
-        boolean changed = read(of, log, from) || anySoFar;
-        anySoFar = false;
+    public boolean readOutermost(Source origin, UndoLog log, int from) {
+        boolean changed = read(origin, log, from) || foundEarlier;
+        foundEarlier = false;
         return changed;
     }
 
@@ -80,42 +82,42 @@ public final class CallChanges implements ChangedObjects {
      * Reads the entries of a call that is nested in another call on the object, and returns whether the nested call has
      * changed anything.
      */
-    public boolean readInner(Source of, UndoLog log, int from) {
-        boolean changed = read(of, log, from);
-        anySoFar |= changed;
+    public boolean readInner(Source origin, UndoLog log, int from) {
+        boolean changed = read(origin, log, from);
+        foundEarlier |= changed;
         return changed;
     }
 
-    /** As {@link dev.reknit.runtime.state.CommitListener#changedSoFar}. */
+    /** Reads the changes that a running call has made so far, and notes that the journal lacks them. */
     public void readSoFar(Consumer<ChangedObjects> changes) {
-        any = false;
+        foundChange = false;
         try {
             changes.accept(this);
         } catch (Throwable exhausted) {
             changedAnything();
         }
-        if (any) {
-            anySoFar = true;
+        if (foundChange) {
+            foundEarlier = true;
             pending.markUnlogged();
         }
     }
 
     /** Reads the undo log entries from index {@code from} on, and returns whether they contain a change. */
-    public boolean read(Source of, UndoLog log, int from) {
-        use(of);
+    public boolean read(Source origin, UndoLog log, int from) {
+        setSource(origin);
         metForeign = false;
-        any = false;
+        foundChange = false;
         try {
             log.changedSince(from, this);
         } catch (Throwable exhausted) {
             changedAnything();
         }
-        use(Source.ORDINARY); // An atomic unit reports its entries one by one.
-        return any;
+        setSource(Source.ORDINARY); // An atomic unit reports its entries one by one.
+        return foundChange;
     }
 
     /** Sets the source only if it differs, because storing a reference costs a fence with most garbage collectors. */
-    private void use(Source next) {
+    private void setSource(Source next) {
         if (source != next) {
             source = next;
         }
@@ -128,35 +130,37 @@ public final class CallChanges implements ChangedObjects {
 
     private void changedAnything() {
         pending.changedAnything();
-        any = true;
+        foundChange = true;
     }
 
     @Override
     public void changed(Object object) {
-        if (object instanceof Undo) {
+        if (object instanceof Undo) { // An entry whose object is unknown.
             changedAnything();
         } else if (isOurs(object)) {
             pending.changed().changed(object);
-            any = true;
+            foundChange = true;
             refreshWatched(object);
             if (isComparedByCalls(object)) {
-                table.isChanged(object, true); // The next comparison starts from these contents.
+                table.isChanged(object, /* otherwise= */ true); // The next comparison starts from these contents.
             }
         }
     }
 
+    /** Returns whether the next call may compare an object with its fingerprint, which must then be current. */
     private boolean isComparedByCalls(Object object) {
         return (table.compares() && table.comparesLittle()) || (watchList.hasHandedOut() && !WatchList.isLarge(object));
     }
 
     @Override
     public void changedElement(Object array, int index) {
+        // If possible, only flag the array's fingerprint as outdated, which avoids reading the whole array.
         if (isComparedByCalls(array) || !table.outdate(array)) {
             changed(array);
         } else {
             table.keeper().notifyOthers(array);
             pending.changed().changedElement(array, index);
-            any = true;
+            foundChange = true;
             refreshWatched(array);
         }
     }
@@ -165,7 +169,7 @@ public final class CallChanges implements ChangedObjects {
     public void changed(Object collection, @Nullable Object key) {
         if (isOurs(collection)) {
             pending.changed().changed(collection, key);
-            any = true;
+            foundChange = true;
         }
     }
 
@@ -188,14 +192,14 @@ public final class CallChanges implements ChangedObjects {
             source.changedCopy(object);
             changed(object);
         } else if (source.hasRun() && table.isNew(object)) {
-            any |= source.assumesChange();
+            foundChange |= source.assumesChange();
             source.copiedUnsaved(object);
         }
     }
 
     @Override
     public void touched(Object part) {
-        table.isChanged(part, true); // The next comparison starts from these contents.
+        table.isChanged(part, /* otherwise= */ true); // The next comparison starts from these contents.
         if (table.comparesLittle() || !watchList.isEmpty()) {
             source.touchedCompared(part);
         }
@@ -204,7 +208,7 @@ public final class CallChanges implements ChangedObjects {
 
     @Override
     public void touchedUnknown() {
-        any |= source.assumesChange();
+        foundChange |= source.assumesChange();
     }
 
     private void noteIfForeign(Object object) {
@@ -233,14 +237,14 @@ public final class CallChanges implements ChangedObjects {
             if (table.isKnown(marked)) {
                 // Either the part has returned to this state, or the call has changed it while another object owns it.
                 pending.outsideWrites().addShared(marked);
-                any = true;
+                foundChange = true;
             }
             return false;
         }
-        boolean isTracked = marked.reknit$mark() < 0;
-        if (isTracked) {
+        boolean isWatched = marked.reknit$mark() < 0;
+        if (isWatched) {
             Keeper.written(marked);
         }
-        return !isTracked || table.isKnown(marked);
+        return !isWatched || table.isKnown(marked);
     }
 }

@@ -20,7 +20,7 @@ public interface ChangeListener {
      */
     void rolledBackByAnother();
 
-    /** Called when a background audit has found a reflective write, so that a checkpoint is due. */
+    /** Called when a background comparison has found a write by reflection, so that a checkpoint is due. */
     void checkpointNeeded();
 
     /**

@@ -23,10 +23,10 @@ public final class ChangedParts implements ChangedObjects {
     private static final int MAX_SIZE = 1 << 18;
 
     private static final Set<@Nullable Object> ALL_KEYS = Set.of();
-    private static final Map<Object, Set<@Nullable Object>> NONE = Map.of();
+    private static final Map<Object, Set<@Nullable Object>> NO_MAP = Map.of();
 
     /** A list of up to this size is copied, so that its owner can reuse it. */
-    private static final int SHORT = GraphEncoding.REUSABLE_OBJECTS;
+    private static final int MAX_COPIED_LIST = GraphEncoding.REUSABLE_OBJECTS;
 
     /** The parts and their keys; null if the set stands for all parts. */
     private @Nullable Map<Object, Set<@Nullable Object>> objects;
@@ -35,7 +35,7 @@ public final class ChangedParts implements ChangedObjects {
 
     /**
      * Holds all changes as long as they fit into this small structure. Until they no longer fit, {@link #objects} is
-     * {@link #NONE}.
+     * {@link #NO_MAP}.
      */
     private @Nullable FewChanges few;
 
@@ -43,7 +43,7 @@ public final class ChangedParts implements ChangedObjects {
      * Further parts, which move to {@link #objects} only on demand. The parts of a checkpoint are rarely looked up, and
      * calls would have to wait while they are hashed.
      */
-    private List<Object> unsorted = List.of();
+    private List<Object> unhashed = List.of();
 
     private ChangedParts(@Nullable Map<Object, Set<@Nullable Object>> objects) {
         this.objects = objects;
@@ -54,32 +54,33 @@ public final class ChangedParts implements ChangedObjects {
     }
 
     public static ChangedParts nothing() {
-        return new ChangedParts(NONE);
+        return new ChangedParts(NO_MAP);
     }
 
+    /** Returns false if the set stands for all parts. */
     public boolean isKnown() {
         return objects != null;
     }
 
     public boolean isEmpty() {
-        return objects != null && objects.isEmpty() && unsorted.isEmpty() && (few == null || few.isEmpty());
+        return objects != null && objects.isEmpty() && unhashed.isEmpty() && (few == null || few.isEmpty());
     }
 
     /** Returns whether a part is in this set. Always true if the set stands for all parts. */
     public boolean has(Object object) {
-        if (objects == NONE) {
+        if (objects == NO_MAP) {
             return few != null && few.has(object);
         }
-        sort();
+        hashRemaining();
         return objects == null || objects.containsKey(object);
     }
 
     /** As {@link #has(Object)}, for a key of a map or an element of a set. */
     boolean has(Object collection, @Nullable Object key) {
-        if (objects == NONE) {
+        if (objects == NO_MAP) {
             return few != null && few.has(collection, Keys.token(key));
         }
-        sort();
+        hashRemaining();
         if (objects == null) {
             return true;
         }
@@ -89,8 +90,8 @@ public final class ChangedParts implements ChangedObjects {
 
     @Override
     public void changed(Object object) {
-        if (object instanceof Undo) {
-            spill();
+        if (object instanceof Undo) { // An undo log entry whose object is unknown, so all parts count as changed.
+            switchToMap();
         }
         add(object, FewChanges.WHOLE);
     }
@@ -100,15 +101,16 @@ public final class ChangedParts implements ChangedObjects {
         add(part, Keys.areSavedFor(part) ? Keys.token(key) : FewChanges.WHOLE);
     }
 
+    /** Adds one key of a part, given as its {@link Keys#token}, or the part as a {@link FewChanges#WHOLE}. */
     void add(Object object, @Nullable Object token) {
-        if (objects == NONE) {
+        if (objects == NO_MAP) {
             if (few == null) {
                 few = new FewChanges();
             }
             if (few.add(object, token)) {
                 return;
             }
-            spill();
+            switchToMap();
         }
         if (token == FewChanges.WHOLE) {
             addWhole(object);
@@ -117,8 +119,8 @@ public final class ChangedParts implements ChangedObjects {
         }
     }
 
-    private void spill() {
-        if (objects == NONE) {
+    private void switchToMap() {
+        if (objects == NO_MAP) {
             objects = new IdentityHashMap<>();
             if (few != null) {
                 few.addTo(this);
@@ -128,9 +130,9 @@ public final class ChangedParts implements ChangedObjects {
     }
 
     void clear() {
-        if (objects != NONE) {
-            objects = NONE;
-            unsorted = List.of();
+        if (objects != NO_MAP) {
+            objects = NO_MAP;
+            unhashed = List.of();
             size = 0;
         } else if (few != null) {
             few.clear();
@@ -190,14 +192,14 @@ public final class ChangedParts implements ChangedObjects {
     }
 
     public void add(ChangedParts others) {
-        if (others.objects == NONE) {
+        if (others.objects == NO_MAP) {
             if (others.few != null) {
                 others.few.addTo(this);
             }
             return;
         }
-        spill();
-        others.sort();
+        switchToMap();
+        others.hashRemaining();
         if (others.objects == null) {
             objects = null;
             return;
@@ -213,27 +215,27 @@ public final class ChangedParts implements ChangedObjects {
 
     /** Adds whole parts. A long list is retained instead of copied, so the caller must not change it afterwards. */
     public void add(List<Object> others) {
-        if (others.size() <= SHORT) {
+        if (others.size() <= MAX_COPIED_LIST) {
             for (int i = 0; i < others.size(); i++) {
                 changed(others.get(i));
             }
             return;
         }
-        spill();
-        sort();
+        switchToMap();
+        hashRemaining();
         if (size + others.size() > MAX_SIZE) {
             objects = null;
         } else if (objects != null) {
             size += others.size();
-            unsorted = others;
+            unhashed = others;
         }
     }
 
-    private void sort() {
-        for (int i = 0; objects != null && i < unsorted.size(); i++) {
-            objects.put(unsorted.get(i), ALL_KEYS);
+    private void hashRemaining() {
+        for (int i = 0; objects != null && i < unhashed.size(); i++) {
+            objects.put(unhashed.get(i), ALL_KEYS);
         }
-        unsorted = List.of();
+        unhashed = List.of();
     }
 
     /**
@@ -241,16 +243,17 @@ public final class ChangedParts implements ChangedObjects {
      * iteration order.
      */
     public void writeTo(GraphEncoding encoding, boolean keepsOrder) {
-        if (objects == NONE && (few == null || !keepsOrder)) {
+        if (objects == NO_MAP && (few == null || !keepsOrder)) {
             if (few != null) {
                 few.writeTo(encoding);
             }
             return;
         }
-        spill();
-        sort();
+        switchToMap();
+        hashRemaining();
         if (objects != null) {
             if (keepsOrder) {
+                // A small hash table is written whole after an insertion.
                 objects.replaceAll((object, keys) -> BinOrder.takeChanged(object) ? ALL_KEYS : keys);
             }
             objects.forEach((object, keys) -> {

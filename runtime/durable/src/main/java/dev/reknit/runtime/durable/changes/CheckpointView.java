@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@link UnsavedState} of an object as a checkpoint sees it. The steps are {@link #findChanges},
  * {@link #takeForFile}, {@link #beginFile} and {@link #encodeFile}. Calls continue while the file is written;
- * {@link #fileWritten} or {@link #fileFailed} follows. Guarded by the object's lock, unless stated otherwise.
+ * {@link #fileWritten} or {@link #fileFailed} follows. An <i>audit</i> compares even the tracked parts, to find writes
+ * by reflection. Guarded by the object's lock, unless stated otherwise.
  */
 public interface CheckpointView {
     /** Returns whether {@link #findChanges} may find any changes, other than by an audit. Called by any thread. */
@@ -21,13 +22,16 @@ public interface CheckpointView {
      */
     boolean auditFindsChanges(boolean last);
 
-    /** Compares the watched parts while the object is idle, and notifies the listener of changes. */
+    /** Compares the parts on the {@link WatchList} while the object is idle, and notifies the listener of changes. */
     void compareWhileIdle();
 
-    /** Continues the comparison of the parts that are no longer watched. Returns whether more steps remain. */
+    /** Continues the comparison of the parts that the watch list has dropped. Returns whether more steps remain. */
     boolean compareDroppedStep();
 
-    /** Leaves the parts that are no longer watched to checkpoints, so that calls stop pinning the object. Needs no lock. */
+    /**
+     * Leaves those dropped parts to checkpoints, so that calls no longer keep the object reachable for a comparison.
+     * Needs no lock.
+     */
     void forgetDropped();
 
     /**
@@ -64,8 +68,8 @@ public interface CheckpointView {
     void fileFailed(ChangedParts taken, List<Object> encoded);
 
     /**
-     * Does one step of verifying the last file, or of dropping the references to its parts. Returns false after the
-     * last step.
+     * Does one step of comparing the last file with the live parts, or of dropping the references to its parts. Returns
+     * false after the last step.
      */
     boolean finishFileStep();
 

@@ -20,16 +20,16 @@ public final class ClosedParts {
     private boolean isIncomplete;
 
     /**
-     * Records in their marks which parts are in a state that its keeper is about to stop tracking. A later write to one
-     * of them is reported as lost, and a write to a part that has left is not.
+     * Sets a flag in the mark of each part that the state still contains, before its keeper stops tracking it. A later
+     * write to a flagged part is reported as lost.
      */
     public static void mark(Object self, Keeper keeper) {
         if (!new ClosedParts(self, keeper).isIncomplete) {
-            keeper.endFinalState();
+            keeper.endFinalState(); // From now on, writes to parts without the flag are ignored.
         }
     }
 
-    /** Searches the state. Needs no lock, since it uses a table of its own. */
+    /** Searches the state, and flags its parts. Needs no lock, since it uses a read-only table of its own. */
     ClosedParts(Object self, Keeper keeper) {
         this.keeper = keeper;
         UndoLog paused = UndoLog.pause();
@@ -40,10 +40,10 @@ public final class ClosedParts {
                     add(keeper.number(part));
                     keeper.noteInFinalState(part);
                 }
-                boolean unused = walk.read();
+                boolean unused = walk.read(); // Advances, and queues the objects that this one refers to.
             }
             isIncomplete = walk.isIncomplete();
-        } catch (RuntimeException changing) {
+        } catch (RuntimeException changedConcurrently) {
             isIncomplete = true;
         } finally {
             UndoLog.resume(paused);

@@ -41,7 +41,7 @@ public interface CommitView {
     /** Returns whether an object is reachable from the durable object. Takes time proportional to the state. */
     boolean has(Object part);
 
-    /** Returns those of some objects that the state {@linkplain #has has}, by one search. */
+    /** Returns the given objects that are reachable from the durable object, using a single search. */
     List<Object> having(List<Object> parts);
 
     /**
@@ -50,7 +50,7 @@ public interface CommitView {
      */
     boolean mayHave(Object object);
 
-    /** Returns whether a copied object may be a part that has changed. */
+    /** Returns whether an object that the undo log has copied may be a part that has changed. */
     boolean mayHaveChanged(Object copied);
 
     /** Returns whether a part was added to the state by the journal record whose outcome is not yet known. */
@@ -59,7 +59,7 @@ public interface CommitView {
     /** Returns whether there is a saved state that the next record can build on. */
     boolean hasCheckpoint();
 
-    /** Returns whether the state may be changed by reflection, so that every record and file gets an audit. */
+    /** Returns whether the state may be changed by reflection, so that every save compares all parts. */
     boolean isAlwaysAudited();
 
     /** Returns whether the object is closed. Called by any thread. */

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the undo log's question whether an object is a {@linkplain dev.reknit.runtime.durable part} of one durable
- * object. Unwoven code has no write barriers, so the undo log copies a part before it is passed to such code.
+ * object. Unwoven code has no write barriers, so the undo log copies a part before it is passed to such code. This
+ * class also registers the owner of unwoven parts, which have no mark to name it, and warns of large copies.
  */
 final class DurableParts extends StateParts {
     private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
@@ -42,8 +43,9 @@ final class DurableParts extends StateParts {
     }
 
     /**
-     * Registers a new unmarked part, from the first one of an unwoven class on: the collections within such a part are
-     * unmarked too. Other states do not pay for the entries.
+     * Registers this state as the owner of a newly numbered, mutable part without a mark, so that calls on other
+     * objects can find the owner. To spare other states the cost, this starts with the first part of an unwoven class.
+     * It covers all later parts, because the collections within an unwoven part have no marks either.
      */
     void numbered(Object part) {
         hasUnwoven = hasUnwoven || UNWOVEN.get(part.getClass());
@@ -84,6 +86,7 @@ final class DurableParts extends StateParts {
 
     @Override
     protected boolean replaysCalls() {
+        // An object that is not recovered yet may be replaying commands, whatever its mode is now.
         return binding.mode().replaysCalls() || binding.object().state() == ObjectState.WAITING;
     }
 
@@ -94,7 +97,7 @@ final class DurableParts extends StateParts {
 
     @Override
     protected long size() {
-        return table.last();
+        return table.last(); // The highest part number approximates the count of parts.
     }
 
     @Override

@@ -37,7 +37,7 @@ public final class EncodedCheckpoint {
         return encoding;
     }
 
-    /** Returns the number of the durable object in its graph. */
+    /** Returns the part number of the durable object itself. */
     public long root() {
         return root;
     }

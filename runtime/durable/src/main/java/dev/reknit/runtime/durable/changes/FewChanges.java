@@ -16,7 +16,10 @@ final class FewChanges {
 
     private static final int CAPACITY = 8;
 
-    /** Pairs of an object and a key's token. An object with {@link #WHOLE} has no other key. */
+    /**
+     * Pairs of an object and a token, which represents one of its changed keys. An object with {@link #WHOLE} has no
+     * other key.
+     */
     private final @Nullable Object[] pairs = new @Nullable Object[2 * CAPACITY];
 
     private final List<@Nullable Object> keys = new ArrayList<>(0);
@@ -27,7 +30,7 @@ final class FewChanges {
     }
 
     boolean has(Object object) {
-        return first(object) < end;
+        return firstIndexOf(object) < end;
     }
 
     boolean has(Object object, @Nullable Object token) {
@@ -39,7 +42,7 @@ final class FewChanges {
         return false;
     }
 
-    /** Adds a change. Returns false if it does not fit. */
+    /** Adds a change. Returns false if it does not fit, or if {@link #WHOLE} would have to replace single keys. */
     boolean add(Object object, @Nullable Object token) {
         if (has(object, token)) {
             return true;
@@ -63,7 +66,7 @@ final class FewChanges {
             Object object = Objects.requireNonNull(pairs[i]);
             if (pairs[i + 1] == WHOLE) {
                 encoding.changed(object);
-            } else if (first(object) == i) {
+            } else if (firstIndexOf(object) == i) { // Writes all keys of an object at its first pair.
                 keys.clear();
                 for (int j = i; j < end; j += 2) {
                     if (pairs[j] == object) {
@@ -82,7 +85,7 @@ final class FewChanges {
         }
     }
 
-    private int first(Object object) {
+    private int firstIndexOf(Object object) {
         int at = 0;
         while (at < end && pairs[at] != object) {
             at += 2;

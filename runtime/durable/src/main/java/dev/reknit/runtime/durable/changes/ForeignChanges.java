@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the redo records that other processes have committed for an object of a
  * {@linkplain dev.reknit.runtime.durable shared store}. These changes are saved already, so they are not tracked; they
- * only move the {@link Baseline}. Guarded by the object's lock, unless stated otherwise.
+ * only move the {@link Baseline}. This class also keeps part numbers unique among the processes. Guarded by the
+ * object's lock, unless stated otherwise.
  */
 public final class ForeignChanges {
     private final UnsavedState state;
@@ -30,7 +31,7 @@ public final class ForeignChanges {
 
     private @Nullable Consumer<Object> observer;
 
-    /** As {@link Numbering#uniqueSince}. */
+    /** The journal position from which all states mean the same part by the same number. */
     private long uniqueSince;
 
     /** The highest number of a part in any record or file, including those that may never be committed. */
@@ -56,7 +57,7 @@ public final class ForeignChanges {
         return state.hasCheckpoint() && patch.isPossible() && state.watchList().suspend(this::isUnchanged);
     }
 
-    /** Many reported changes turn out to be none, such as a read of an array. Only encoding them tells. */
+    /** Encodes the reported changes to see whether they are real. Many are not, such as a read of an array. */
     private boolean isUnchanged() {
         boolean unused = state.compareBeforeCall();
         state.compareIfSmall();
@@ -81,7 +82,8 @@ public final class ForeignChanges {
     /**
      * Applies the object's section of the record at a position.
      *
-     * @param returned the collections that are copied instead of changed; {@link #finish} must follow
+     * @param returned the collections that callers have received, which are copied instead of changed; {@link #finish}
+     *     must follow
      * @throws StateReadException if it cannot be applied in place; the object must then be recovered
      */
     public void apply(long position, CommitRecord.Section section, ReturnedCollections returned) {
@@ -90,7 +92,7 @@ public final class ForeignChanges {
                 || section.base() > pending.baseline().position()) {
             throw new StateReadException("The record at position " + position + " does not build on the live state");
         }
-        untracked(() -> patch.apply(section.root(), section::forEach, returned, part -> {
+        runUntracked(() -> patch.apply(section.root(), section::forEach, returned, part -> {
             written(part);
             state.watchList().changedByCall(part);
         }));
@@ -102,11 +104,11 @@ public final class ForeignChanges {
 
     /** Completes the state after the last record has been applied. */
     public void finish(ReturnedCollections returned) {
-        untracked(() -> patch.finish(returned));
+        runUntracked(() -> patch.finish(returned));
         committed();
     }
 
-    private void untracked(Runnable change) {
+    private void runUntracked(Runnable change) {
         applying = Thread.currentThread();
         try {
             boolean unused = state.watchList().suspend(() -> {
@@ -147,12 +149,12 @@ public final class ForeignChanges {
         return new LiveParts(state.table(), patch.takeObjects(highestCommitted), constructed, returned::replaced);
     }
 
-    /** As {@link GraphPatch#declarations}. */
+    /** Returns a hash of the generic field types of the state's classes, which a record's writer must share. */
     public int declarations() {
         return patch.declarations();
     }
 
-    /** As {@link GraphPatch#classes}. */
+    /** Returns the classes of the parts that are saved field by field. */
     public List<Class<?>> classes() {
         return patch.classes();
     }
@@ -171,7 +173,7 @@ public final class ForeignChanges {
         return applying == Thread.currentThread();
     }
 
-    /** Ends a file or a whole record, from which the removed parts may be missing. */
+    /** Ends a file or a whole record with an entry that keeps its readers from reusing the numbers of removed parts. */
     void reserveNumbers(GraphEncoding encoding) {
         encoding.reserveNumbers(uniqueSince);
     }
@@ -185,7 +187,7 @@ public final class ForeignChanges {
 
     void appended(EncodedCheckpoint record) {
         record.encoding().written().forEach(this::written);
-        if (record.base() == 0) {
+        if (record.base() == 0) { // The record has the whole state.
             forgetParts();
         } else {
             patch.written(record.encoding());

@@ -20,7 +20,7 @@ public final class LogVolume {
     /** The memory that recovery needs for a record besides its changes. */
     private static final int RECORD_OVERHEAD = 64;
 
-    private static final int SMALL = 1 << 16;
+    private static final int FULL_CHECKPOINT_SLACK = 1 << 16;
 
     /** The state size below which an object is stored in a pack, a file that it shares with other objects. */
     public static final int PACKED_BYTES = 1 << 20;
@@ -34,8 +34,8 @@ public final class LogVolume {
     private volatile long stateBytes;
 
     /**
-     * The size of the last copy of the whole state in the journal, if that copy is newer than the last checkpoint file;
-     * otherwise 0.
+     * The size of the last <i>image</i>, a copy of the whole state in the journal, if that copy is newer than the last
+     * checkpoint file; otherwise 0.
      */
     private volatile long imageBytes;
 
@@ -97,10 +97,10 @@ public final class LogVolume {
      * Returns whether a full checkpoint is cheaper than remembering the changed parts for an incremental checkpoint.
      */
     public boolean exceedsState() {
-        return bytes > 2 * stateBytes + SMALL;
+        return bytes > 2 * stateBytes + FULL_CHECKPOINT_SLACK;
     }
 
-    /** Returns whether the checkpoint of a shared object must not be postponed any longer. */
+    /** Returns whether the checkpoint of an object in a shared store must not be postponed any longer. */
     public boolean isOverdue() {
         return bytes + records * RECORD_OVERHEAD > Math.max(BUSY_LIMIT, stateBytes);
     }

@@ -23,14 +23,14 @@ final class OutsideWrites {
     /** Objects, and {@link Entry entries} of maps and sets. */
     private final Queue<Object> written = new ConcurrentLinkedQueue<>();
 
-    /** The number of entries in the queue. */
-    private final AtomicInteger keys = new AtomicInteger();
+    /** The number of {@link Entry} elements in the queue. */
+    private final AtomicInteger keyCount = new AtomicInteger();
 
     /**
      * False only if the queue is empty. Every call on the durable object reads this flag, which is cheaper than
      * checking the queue.
      */
-    private volatile boolean any;
+    private volatile boolean mayHaveWrites;
 
     /** Changed parts that may have moved from this state to another durable object. */
     @GuardedBy("this")
@@ -52,9 +52,9 @@ final class OutsideWrites {
 
     /** Adds a key of a collection; returns false if there are too many, or there is no memory. */
     boolean add(Object collection, @Nullable Object key) {
-        boolean added = keys.get() < MAX_KEYS && offer(new Entry(collection, key));
+        boolean added = keyCount.get() < MAX_KEYS && offer(new Entry(collection, key));
         if (added) {
-            keys.incrementAndGet();
+            keyCount.incrementAndGet();
         }
         return added;
     }
@@ -62,7 +62,7 @@ final class OutsideWrites {
     private boolean offer(Object write) {
         try {
             written.add(write);
-            any = true;
+            mayHaveWrites = true;
             return true;
         } catch (OutOfMemoryError exhausted) {
             return false;
@@ -83,7 +83,7 @@ final class OutsideWrites {
 
     /** Returns whether no write to a known part is queued. */
     boolean isEmpty() {
-        return (!any || written.isEmpty()) && !anyShared;
+        return (!mayHaveWrites || written.isEmpty()) && !anyShared;
     }
 
     boolean hasShared() {
@@ -112,10 +112,10 @@ final class OutsideWrites {
 
     /** Removes all queued objects and entries, and passes them to the given consumers. */
     void drain(Consumer<Object> objects, BiConsumer<Object, @Nullable Object> entries) {
-        any = false;
+        mayHaveWrites = false;
         for (Object each = written.poll(); each != null; each = written.poll()) {
             if (each instanceof Entry entry) {
-                keys.decrementAndGet();
+                keyCount.decrementAndGet();
                 entries.accept(entry.collection, entry.key);
             } else {
                 objects.accept(each);

@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants:
  *
  * <ul>
- *   <li>{@code changed} and {@code underWay} have all known changes since the {@link Baseline}. A journal record has both.
+ *   <li>{@code changed} and {@code underWay} have all known changes since the {@link Baseline}. A journal record has
+ *       both.
  *   <li>{@code changed} and {@code logged} have all known changes since the last file was encoded. The next file has
  *       both, since files build on files alone.
  *   <li>{@code underWay} is empty unless a file has changes that the journal lacks, and is not known to be durable.
- *   <li>After a failed write, all parts that it had are {@code changed} or unsaved again.
+ *   <li>After a failed write, all parts that it had are {@code changed} again, or count as never saved.
  *   <li>If changes are not known, a set stands for all parts, and the whole state is written.
  * </ul>
  *
@@ -97,9 +98,9 @@ public final class PendingChanges {
         foundShared(part);
     }
 
-    /** As {@link #found(Object)}, for a change that the other objects already know of. */
+    /** As {@link #found(Object)}, for a change that the other durable objects already know of. */
     void foundShared(Object part) {
-        SpliceRecorder.distrust(part);
+        SpliceRecorder.distrust(part); // Any record of the indexes at which it was edited is now incomplete.
         drift.found();
         changed.changed(part);
         markUnlogged();
@@ -159,7 +160,7 @@ public final class PendingChanges {
 
     /** Notes that a call on another object has rolled back changes of this one. Called by any thread. */
     public void rolledBack() {
-        if (baseline.isProvisional()) {
+        if (baseline.isProvisional()) { // The saved state may contain those changes.
             outsideWrites.addUnknown();
         }
     }

@@ -18,7 +18,7 @@ final class PendingVerifications {
     private final PendingChanges pending;
     private final StateBinding binding;
     private final BiConsumer<Object, @Nullable Object> foundKey;
-    private final Predicate<Object> isChanged;
+    private final Predicate<Object> isKnownChanged;
 
     /** The check of the last journal record, which completes before the next record is encoded. */
     private @Nullable SecondLook ofRecord;
@@ -29,7 +29,7 @@ final class PendingVerifications {
         this.pending = pending;
         this.binding = binding;
         this.foundKey = pending::found;
-        this.isChanged = each -> pending.changed().has(each);
+        this.isKnownChanged = each -> pending.changed().has(each);
     }
 
     void setRecord(SecondLook comparison) {
@@ -63,8 +63,8 @@ final class PendingVerifications {
         if (comparison != null) {
             ofRecord = null;
             if (Verification.allowsFallbacks(binding.object().store().environment())) {
-                comparison.lookAtKeys(foundKey);
-                comparison.goOn(Long.MAX_VALUE, isChanged, found);
+                comparison.lookAtKeys(foundKey); // Compares the map and set entries that were encoded one by one.
+                comparison.goOn(Long.MAX_VALUE, isKnownChanged, found);
             } else {
                 verifyUntracked(comparison, found);
             }
@@ -72,12 +72,12 @@ final class PendingVerifications {
     }
 
     /**
-     * Verifies only the untracked parts. For a tracked part, the comparison would act as a fallback, and hide a missing
-     * barrier from strict verification.
+     * Verifies only the untracked parts. Used with {@code reknit/verify=strict}, which has to expose a missing write
+     * barrier; comparing a tracked part here would save the write, and so hide that defect.
      */
     private void verifyUntracked(SecondLook comparison, Consumer<Object> found) {
         comparison.lookAtKeys((collection, key) -> {});
-        comparison.goOn(Long.MAX_VALUE, isChanged, each -> {
+        comparison.goOn(Long.MAX_VALUE, isKnownChanged, each -> {
             if (CopyRules.isCopied(each)) {
                 found.accept(each);
             }

@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one state is {@linkplain Audit audited} for writes by reflection, which bypass all write barriers.
+ * Decides when one state is {@linkplain Audit audited}: its tracked parts are compared with their fingerprints to find
+ * writes by reflection, which bypass all write barriers.
  *
  * <p>A checkpoint replaces the calls before it, so ideally each checkpoint would be audited. But an audit takes time
  * proportional to the state. So a checkpoint is audited only if the audit is cheap, if it is the final checkpoint, or
@@ -30,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReflectedWrites {
     /** The amount of {@linkplain Audit#work work} that is cheap compared with writing a journal record. */
-    private static final long TINY = 1 << 13;
+    private static final long MAX_RECORD_WORK = 1 << 13;
 
     /** The amount of work that is cheap compared with writing a checkpoint file: about 10,000 objects. */
-    private static final long SMALL = 1 << 21;
+    private static final long MAX_FILE_WORK = 1 << 21;
 
-    private static final long ALL = Long.MAX_VALUE;
+    private static final long UNLIMITED = Long.MAX_VALUE;
     private static final long STEP = 1 << 17;
     private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -50,7 +51,7 @@ final class ReflectedWrites {
     private long work;
 
     /** The number of journaled calls at the last audit that was made in one step. */
-    private long calls = -1;
+    private long callsAtLastAudit = -1;
 
     /**
      * The delay before a background audit. It doubles with each such audit, because calls wait while the audit reads
@@ -82,7 +83,7 @@ final class ReflectedWrites {
      */
     void beforeFile(boolean last) {
         if (isSuspect() || allowsFallbacks()) {
-            auditNowOrLater(last || isSuspect() ? ALL : SMALL, this::foundReflected);
+            auditNowOrLater(last || isSuspect() ? UNLIMITED : MAX_FILE_WORK, this::foundReflected);
         }
     }
 
@@ -94,14 +95,14 @@ final class ReflectedWrites {
         JournalMode mode = binding.mode();
         // A record with just the effects of one call replaces no earlier call.
         boolean isOneCall = !mode.replaysCalls() && !pending.hasUnlogged() && HeldLocks.current() == null;
-        if (isSuspect() || (calls != mode.count() && !isOneCall && allowsFallbacks())) {
-            auditNowOrLater(isSuspect() ? ALL : TINY, pending.found);
+        if (isSuspect() || (callsAtLastAudit != mode.count() && !isOneCall && allowsFallbacks())) {
+            auditNowOrLater(isSuspect() ? UNLIMITED : MAX_RECORD_WORK, pending.found);
         }
     }
 
     /** Audits the whole state, at any cost. */
     void auditNow(Consumer<Object> found) {
-        auditNowOrLater(ALL, found);
+        auditNowOrLater(UNLIMITED, found);
     }
 
     /** Returns whether every record and file gets an audit. */
@@ -109,6 +110,7 @@ final class ReflectedWrites {
         return binding.object().type().reflects() || writtenClass() != null;
     }
 
+    /** Returns false with {@code reknit/verify=strict}, where an audit would hide a missing write barrier. */
     private boolean allowsFallbacks() {
         return Verification.allowsFallbacks(binding.object().store().environment());
     }
@@ -129,16 +131,16 @@ final class ReflectedWrites {
                 reportUncompared();
                 schedule();
             }
-        } else if (work > (writtenClass() == null ? SMALL : TINY) && isSuspect()) {
+        } else if (work > (writtenClass() == null ? MAX_FILE_WORK : MAX_RECORD_WORK) && isSuspect()) {
             reportCost();
         }
     }
 
     private boolean audit(Object self, long maxWork, Consumer<Object> found) {
         Audit audit = new Audit(table, self);
-        boolean done = advance(audit, ALL, maxWork, found);
+        boolean done = advance(audit, UNLIMITED, maxWork, found);
         work = done ? audit.work() : maxWork + 1;
-        calls = done ? binding.mode().count() : calls;
+        callsAtLastAudit = done ? binding.mode().count() : callsAtLastAudit;
         return done;
     }
 
@@ -237,6 +239,7 @@ final class ReflectedWrites {
         });
     }
 
+    /** Runs one step. Always returns true, so that false from {@link BetweenCalls#run} means that it did not run. */
     private boolean step(@Nullable Audit begun) {
         Object self = binding.object().object();
         if (self == null || !binding.object().saves() || binding.isRetired() || pending.isAllChanged()) {

@@ -7,11 +7,11 @@ public final class ReplicaDrift {
     private volatile boolean diverged;
 
     /** Whether the other replicas have also executed the running call. */
-    private boolean repeated;
+    private boolean repeatedByOthers;
 
     /**
-     * Whether this replica is executing a call made on the proxy, so that any changes that comparisons find are
-     * attributed to that call.
+     * Whether this replica <i>leads</i>: as the primary, it is executing a call that the application has made on the
+     * replicas' proxy. A change that is found meanwhile belongs to that call, and is no divergence.
      */
     private boolean leading;
 
@@ -40,10 +40,10 @@ public final class ReplicaDrift {
 
     /** Notes the end of a call. */
     public void committed(boolean changed) {
-        if (changed && !repeated) {
+        if (changed && !repeatedByOthers) {
             markDiverged();
         }
-        repeated = false;
+        repeatedByOthers = false;
     }
 
     public void leads(boolean now) {
@@ -55,6 +55,6 @@ public final class ReplicaDrift {
     }
 
     public void repeated(boolean byOthers) {
-        repeated = byOthers;
+        repeatedByOthers = byOthers;
     }
 }

@@ -29,16 +29,18 @@ final class SharedParts {
         Set<Object> parts = pending.outsideWrites().takeShared();
         try {
             if (!pending.baseline().isSaved() || !pending.changed().isKnown()) {
+                // The whole state is saved next, so no search is needed.
                 parts.forEach(pending::foundShared);
                 return false;
             }
             List<Object> all = new ArrayList<>(parts);
             all.stream().filter(each -> !table.isSaved(each)).forEach(parts::remove);
+            // Removes the reachable parts from the set. Unreachable parts count as unsaved afterwards.
             table.search(self, parts, pending::foundShared);
             all.stream().filter(each -> !table.isSaved(each)).forEach(table.keeper()::release);
             return !parts.isEmpty();
         } catch (Throwable failure) {
-            pending.replaced();
+            pending.replaced(); // The queue was taken, so only saving the whole state is safe.
             throw failure;
         }
     }

@@ -101,8 +101,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         if (!hasCheckpoint() || !pending.changed().isEmpty() || !table.isSaved(self)) {
             trackUnsaved(self);
         }
-        table.letGo();
-        table.lookAtNew();
+        table.letGo(); // Holds the parts weakly from now on.
+        table.lookAtNew(); // Takes the first fingerprints.
     }
 
     /** Starts tracking the unsaved parts by encoding them. The encoded bytes are discarded. */
@@ -111,7 +111,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, !hasCheckpoint());
         try {
             encoding.root(self);
-            pending.changed().writeTo(encoding, true);
+            pending.changed().writeTo(encoding, /* keepsOrder= */ true);
         } catch (StateCaptureException unsaveable) {
             // The first checkpoint reports the failure. The parts that were not reached stay untracked.
         }
@@ -138,22 +138,22 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     @Override
     public void written(Object object) {
-        if (!isCatchingUp() && !hasLeftClosed(object)) {
+        if (!isApplyingForeignRecord() && !isOutsideClosedState(object)) {
             pending.outsideWrites().add(object);
             changedOutside();
         }
     }
 
-    private boolean isCatchingUp() {
+    private boolean isApplyingForeignRecord() {
         return foreign != null && foreign.isAppliedByThisThread();
     }
 
     @Override
     public boolean written(Object collection, @Nullable Object key) {
-        if (isCatchingUp()) {
+        if (isApplyingForeignRecord()) {
             return true;
         }
-        if (hasLeftClosed(collection)) {
+        if (isOutsideClosedState(collection)) {
             return false;
         }
         boolean added = pending.outsideWrites().add(collection, key);
@@ -172,7 +172,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     /** Returns whether the object is closed, and a part is no longer in its state. */
-    private boolean hasLeftClosed(Object part) {
+    private boolean isOutsideClosedState(Object part) {
         Object self = isClosed() ? object().object() : null;
         if (self == null || !(part instanceof Marked marked) || !table.keeper().keeps(marked)) {
             return false;
@@ -246,15 +246,15 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     @Override
     public boolean compareAfterCall(Consumer<Object> changed) {
         assert object().isLocked();
-        if (parts.takeJoined()) {
+        if (parts.takeJoined()) { // The call has waited for other threads, which may have written anything.
             table.compare(pending::isKnownToBeChanged, changed);
             reflected.auditNow(changed);
         } else {
             compareIfSmall(changed);
         }
-        watchList.compareArguments(true, changed);
+        watchList.compareArguments(/* byCall= */ true, changed);
         watchList.scheduleIfDropped();
-        return watchList.hasHandedOut() && compareHandedOut(true, changed) && pending.mayHaveNewParts();
+        return watchList.hasHandedOut() && compareHandedOut(/* byCall= */ true, changed) && pending.mayHaveNewParts();
     }
 
     /** Compares all untracked parts if they are few and small, and notifies the listener of changes. */
@@ -278,13 +278,13 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public boolean compareBeforeCall() {
         assert object().isLocked();
         verifications.advance(VERIFIED_BYTES);
-        watchList.compareArguments(true, pending.foundOutside);
+        watchList.compareArguments(/* byCall= */ true, pending.foundOutside);
         watchList.scheduleIfDropped();
         return compareHandedOutBeforeCall();
     }
 
     private boolean compareHandedOutBeforeCall() {
-        boolean anyNew = watchList.hasHandedOut() && compareHandedOut(true, pending.foundOutside);
+        boolean anyNew = watchList.hasHandedOut() && compareHandedOut(/* byCall= */ true, pending.foundOutside);
         if (anyNew) {
             pending.markPossiblyUnlogged();
         }
@@ -298,8 +298,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         if (!binding.mode().replaysCalls()) {
             verifications.verifyRecord(differing::add);
         }
-        watchList.compareArguments(false, differing::add);
-        boolean anyNew = compareHandedOut(false, differing::add);
+        watchList.compareArguments(/* byCall= */ false, differing::add);
+        boolean anyNew = compareHandedOut(/* byCall= */ false, differing::add);
         differing.forEach(pending.found);
         // An unknown object can be a part only if the state has changed since it was saved.
         if (!differing.isEmpty() || (anyNew && pending.mayHaveNewParts())) {
@@ -328,7 +328,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     /** Takes the writes that other threads have reported, and verifies the last record. */
-    private void gather() {
+    private void gatherOutsideWrites() {
         pending.drainOutsideWrites();
         droppedShared = false;
         Object self = pending.outsideWrites().hasShared() ? object().object() : null;
@@ -347,7 +347,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
      */
     public EncodedCheckpoint encodeRecord() {
         assert object().isLocked();
-        gather();
+        gatherOutsideWrites();
         if (hasCheckpoint()) {
             reflected.beforeRecord();
         }
@@ -363,7 +363,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
                 || !pending.underWay().isKnown();
         EncodedCheckpoint record = beginRecord(whole);
         GraphEncoding encoding = record.encoding();
-        table.gatherReferred(true);
+        table.gatherReferred(true); // A merge of checkpoints must keep the parts that this record refers to.
         UndoLog paused = UndoLog.pause();
         try {
             long root = encoding.root(self);
@@ -463,7 +463,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     /**
-     * Notes that the last record was voided, so that the next one takes its place.
+     * Notes that the last record was cancelled by an abort record, so that the next one takes its place.
      *
      * @param base the position that it built on
      * @param contents the parts that it had
@@ -512,7 +512,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public boolean findChanges(boolean last, boolean logsFirst) {
         assert object().isLocked();
         adoptWrittenFile();
-        gather();
+        gatherOutsideWrites();
         verifications.verifyFile(Long.MAX_VALUE, pending.found);
         reflected.beforeFile(last);
         if (table.compares()) {
@@ -566,7 +566,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         GraphEncoding encoding = file.encoding();
         long root = encoding.root(self);
         if (changes != null) {
-            changes.writeTo(encoding, true);
+            changes.writeTo(encoding, /* keepsOrder= */ true);
         }
         if (foreign != null) {
             foreign.fileEncoded(encoding);
@@ -730,7 +730,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     @Override
     public boolean mayHaveChanged(Object copied) {
-        return !hasCheckpoint() || (table.isKnown(copied) && table.isChanged(copied, true));
+        return !hasCheckpoint() || (table.isKnown(copied) && table.isChanged(copied, /* otherwise= */ true));
     }
 
     @Override

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@linkplain dev.reknit.runtime.durable untracked parts} of one durable object to which callers hold references:
- * arrays, dates, library collections and the like. They cannot report a write, so they are compared. Parts are held
+ * arrays, dates, library collections and the like. They cannot report a write, so they are compared. (This is unrelated
+ * to the <i>watched</i> flag of a mark.) A part that a caller has read or received is <i>handed out</i>. Parts are held
  * weakly, and the oldest are dropped at these limits:
  *
  * <table class="striped">
@@ -46,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  *       <td>{@value #MAX_PER_THREAD} before the unit</td></tr>
  * </table>
  *
- * <p>Once a part was dropped, a background comparison of all untracked parts follows the calls, so a limit only delays a
- * write. Guarded by the object's lock, unless stated otherwise.
+ * <p>Once a part was dropped, a background comparison of all untracked parts follows the calls, so a limit only delays
+ * the saving of a write. Guarded by the object's lock, unless stated otherwise.
  */
 public final class WatchList {
     private static final int MAX_HANDED_OUT = 64;
@@ -90,8 +91,8 @@ public final class WatchList {
     private volatile @Nullable Entry newest;
 
     /**
-     * The parts within objects that were handed out, but are not in the state; oldest first. Callers rarely change them,
-     * so they displace no other part, and their size is limited.
+     * The parts within handed-out objects that are not parts themselves, such as a returned copy of a list; oldest
+     * first. Callers rarely change them, so they displace no other part, and their size is limited.
      */
     private final Deque<Entry> contained = new ArrayDeque<>(0);
 
@@ -113,7 +114,7 @@ public final class WatchList {
     private volatile boolean hasDropped;
 
     /** The position in the table below which the running background comparison continues; 0 if none is running. */
-    private int uncompared;
+    private int uncomparedBelow;
 
     private boolean suspended;
     private boolean reportedLarge;
@@ -162,7 +163,7 @@ public final class WatchList {
                 if (!readDuringCall && lock.isLocked()) {
                     readDuringCall = true;
                 }
-                heldByCaller(part);
+                noteHeldByThread(part);
             }
         }
     }
@@ -170,7 +171,7 @@ public final class WatchList {
     /** Adds the result of a call. */
     public void addResult(Object part) {
         addHandedOut(part);
-        heldByCaller(part);
+        noteHeldByThread(part);
     }
 
     /** Adds an argument of a journaled call that has ended, if it is untracked: the call may have stored it. */
@@ -179,7 +180,7 @@ public final class WatchList {
             Entry entry = new Entry(argument);
             entry.refresh(argument, table);
             arguments.add(entry);
-            heldByCaller(argument);
+            noteHeldByThread(argument);
         }
     }
 
@@ -189,7 +190,7 @@ public final class WatchList {
             if (!suspended) {
                 changes.encoding().forEachNew(addArgument);
             }
-            table.letGo();
+            table.letGo(); // Holds the new parts weakly from now on.
         }
         if (hasHandedOut()) {
             dropUnknown();
@@ -213,7 +214,7 @@ public final class WatchList {
         }
     }
 
-    private void heldByCaller(Object part) {
+    private void noteHeldByThread(Object part) {
         Deque<HeldEntry> held = HELD_BY_THREAD.get();
         if (held == null) {
             held = new ArrayDeque<>();
@@ -229,7 +230,8 @@ public final class WatchList {
     }
 
     /**
-     * Runs code that saves or compares the state. The parts that it reads must not displace those that callers hold.
+     * Runs code that saves or compares the state, without watching the parts that it reads. They must not displace
+     * those that callers hold.
      */
     public boolean suspend(BooleanSupplier reading) {
         boolean before = suspended;
@@ -299,7 +301,7 @@ public final class WatchList {
                 reportLarge(each);
                 hasDropped = true;
             } else {
-                (table.isChanged(each, false) ? changed : unchanged).accept(each);
+                (table.isChanged(each, /* otherwise= */ false) ? changed : unchanged).accept(each);
             }
         });
         if (byCall) {
@@ -321,7 +323,7 @@ public final class WatchList {
                 }
             }
             if (trims) {
-                trim(handedOut, MAX_HANDED_OUT, 0);
+                trim(handedOut, MAX_HANDED_OUT, 0); // These entries have the size 0, so only their count is limited.
             }
             newest = handedOut.peekLast();
         }
@@ -477,10 +479,10 @@ public final class WatchList {
         hasDropped = false;
     }
 
-    /** As {@link CheckpointView#compareDroppedStep}. */
+    /** Compares the next untracked parts, if any part was dropped. Returns whether more steps remain. */
     boolean compareDroppedStep(PendingChanges pending) {
-        if (hasDropped || uncompared > 0) {
-            int end = uncompared == 0 ? Integer.MAX_VALUE : uncompared;
+        if (hasDropped || uncomparedBelow > 0) {
+            int end = uncomparedBelow == 0 ? Integer.MAX_VALUE : uncomparedBelow;
             Consumer<Object> late = lateChangeReporter();
             // A part that calls have changed may have an outdated fingerprint. It is left to the checkpoint if a false
             // report would be costly, or would make other copies of the object appear to differ.
@@ -488,14 +490,14 @@ public final class WatchList {
                     || binding.object().isMovable()
                     || binding.object().hasReplicas();
             Predicate<Object> skipped = part -> (hasCopies || isLarge(part)) && pending.isChangedSinceFile(part);
-            uncompared = table.compareRange(Math.max(0, end - STEP), end, skipped, part -> {
+            uncomparedBelow = table.compareRange(Math.max(0, end - STEP), end, skipped, part -> {
                 if (!pending.isChangedSinceFile(part) || !part.getClass().isArray()) {
                     late.accept(part);
                 }
                 pending.foundOutside(part);
             });
         }
-        return uncompared > 0;
+        return uncomparedBelow > 0;
     }
 
     private static Set<Object> identitySet() {
@@ -553,18 +555,18 @@ public final class WatchList {
             return any -> {};
         }
         Set<Object> watched = identitySet();
-        int[] known = {0};
+        int[] additionsBefore = {0};
         return part -> {
             CommitView state = CommitView.of(table.keeper());
             if (searches == MAX_SEARCHES || (state != null && state.parts().isUsedWithoutLock(part))) {
                 return;
             }
             if (watched.isEmpty()) {
-                known[0] = additions();
+                additionsBefore[0] = additions();
                 arguments.forEach(each -> watched.add(each.get()));
-                forEachHandedOut(false, watched::add);
+                forEachHandedOut(/* trims= */ false, watched::add);
             }
-            if (!watched.contains(part) && known[0] == additions()) {
+            if (!watched.contains(part) && additionsBefore[0] == additions()) {
                 searches++;
                 reportLate(part);
             }

@@ -17,7 +17,7 @@ public final class WrittenObjects implements ChangedObjects {
 
     private WrittenObjects() {}
 
-    /** Returns the objects that were written since a mark of the undo log, possibly with duplicates. */
+    /** Returns the objects that were written since an index of the undo log, possibly with duplicates. */
     public static List<Object> since(UndoLog log, int from) {
         WrittenObjects found = new WrittenObjects();
         log.changedSince(from, found);

@@ -15,7 +15,7 @@ final class CheckpointFiles {
     private final Runnable pruneJournal;
 
     /** The object's oldest checkpoint file at the time when the journal was last pruned for this object. */
-    private @Nullable StoredCheckpoint prunedFor;
+    private @Nullable StoredCheckpoint oldestAtLastPrune;
 
     CheckpointFiles(ObjectContext object, Runnable pruneJournal) {
         this.object = object;
@@ -52,12 +52,12 @@ final class CheckpointFiles {
             store.storage().deleteSnapshot(each.snapshot());
         }
         StoredCheckpoint oldest = store.checkpointIndex().oldest(object.identity());
-        if (oldest != prunedFor) {
+        if (oldest != oldestAtLastPrune) {
             if (oldest != null) {
                 object.log().forgetBefore(oldest.position());
             }
             pruneJournal.run();
-            prunedFor = oldest;
+            oldestAtLastPrune = oldest;
         }
     }
 }

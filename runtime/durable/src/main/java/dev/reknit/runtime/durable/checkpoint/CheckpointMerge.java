@@ -43,12 +43,12 @@ final class CheckpointMerge {
     }
 
     static boolean isDue(List<StoredCheckpoint> chain) {
-        long full = chain.get(0).snapshot().bytes();
-        long above = 0;
+        long fullBytes = chain.get(0).snapshot().bytes();
+        long incrementBytes = 0;
         for (StoredCheckpoint each : chain.subList(1, chain.size())) {
-            above += each.snapshot().bytes();
+            incrementBytes += each.snapshot().bytes();
         }
-        return chain.size() > MAX_INCREMENTS || above > full * MAX_SHARE;
+        return chain.size() > MAX_INCREMENTS || incrementBytes > fullBytes * MAX_SHARE;
     }
 
     /**
@@ -58,8 +58,8 @@ final class CheckpointMerge {
      */
     StoredCheckpoint run() {
         for (StoredCheckpoint each : chain) {
-            store.storage().readSnapshot(each.snapshot(), (number, type, data) -> {
-                if (number > 1) {
+            store.storage().readSnapshot(each.snapshot(), (recordNumber, type, data) -> {
+                if (recordNumber > 1) { // The first record is the header.
                     byte[] bytes = new byte[data.remaining()];
                     data.get(bytes);
                     merge.record(type, bytes);
@@ -67,8 +67,8 @@ final class CheckpointMerge {
             });
         }
         CheckpointHeader header = newest.header().asFull();
-        merge.keep(header.root());
-        forgetOthers();
+        merge.keep(header.root()); // Keeps all that is reachable from the durable object.
+        forgetUnreachable();
         Snapshot written = store.storage().writeSnapshot(newest.position(), output -> write(header, output));
         return new StoredCheckpoint(written, header);
     }
@@ -77,7 +77,7 @@ final class CheckpointMerge {
      * Marks the unreachable parts as unsaved. Parts that the journal has referred to in the meantime are exempt, and
      * stay in the file.
      */
-    private void forgetOthers() {
+    private void forgetUnreachable() {
 
         object.lock().lock();
         try {

@@ -8,9 +8,9 @@ public interface CheckpointRequests {
     /**
      * Queues a checkpoint.
      *
-     * @param needed whether to write one even if nothing has changed since the last
+     * @param evenIfUnchanged whether to write one even if nothing has changed since the last
      */
-    CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed);
+    CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged);
 
     /**
      * Returns whether a checkpoint is pending on another thread, which keeps the object reachable until the checkpoint

@@ -47,14 +47,14 @@ final class CheckpointTask {
     private final UnsavedPin pin;
     private final CheckpointFiles files;
     private final CheckpointReason reason;
-    private final boolean needed;
+    private final boolean evenIfUnchanged;
     private final ObjectContext object;
     private final StoreContext store;
     private final Clock clock;
 
     private int attempt = 1;
     private CheckpointView unsaved;
-    private long changes;
+    private long changeCount;
     private long position;
     private long pauseNanos;
 
@@ -73,20 +73,20 @@ final class CheckpointTask {
     private @Nullable EncodedCheckpoint encoded;
     private @Nullable CheckpointHeader header;
 
-    /** Creates a task; with {@code needed}, it writes a file even if nothing has changed since the last. */
+    /** Creates a task; with {@code evenIfUnchanged}, it writes a file even if nothing has changed since the last. */
     CheckpointTask(
             CallJournal journal,
             Triggers triggers,
             UnsavedPin pin,
             CheckpointFiles files,
             CheckpointReason reason,
-            boolean needed) {
+            boolean evenIfUnchanged) {
         this.journal = journal;
         this.triggers = triggers;
         this.pin = pin;
         this.files = files;
         this.reason = reason;
-        this.needed = needed;
+        this.evenIfUnchanged = evenIfUnchanged;
         this.object = journal.object();
         this.store = object.store();
         this.unsaved = journal.forCheckpoint();
@@ -106,7 +106,7 @@ final class CheckpointTask {
         if (!object.isReady()) {
             throw notReady();
         }
-        if (!needed
+        if (!evenIfUnchanged
                 && object.measures().changes() == 0
                 && !unsaved.mayHaveChanged()
                 && !unsaved.auditFindsChanges(isLast())) {
@@ -114,7 +114,7 @@ final class CheckpointTask {
         }
         long start = clock.nanoTime();
         if (!lock()) {
-            throw busy();
+            throw lockTimeout();
         }
         if (!object.isReady()) { // The call that held the lock may have closed the object.
             object.lock().unlock();
@@ -123,23 +123,23 @@ final class CheckpointTask {
         try {
             if (encodeAndUnlock()) {
                 Snapshot snapshot = store.storage().writeSnapshot(position, this::write);
-                written(snapshot, clock.nanoTime() - start);
+                registerFile(snapshot, clock.nanoTime() - start);
                 if (reason != CheckpointReason.SHUTDOWN) {
-                    finishLater(journal);
+                    verifyLater(journal);
                     object.extensions().forEach(ObjectExtension::checkpointed);
                 }
             } else if (isLogged && (reason == CheckpointReason.ASKED || reason == CheckpointReason.RELEASED)) {
                 journal.awaitDurable();
             } else if (isLogged) {
-                store.storage().hasten(object.log().last());
+                store.storage().hasten(object.log().last()); // Starts the fsync without waiting.
             }
         } catch (ConcurrentModificationException busy) {
             restoreChanges();
-            object.measures().putBack(changes);
+            object.measures().putBack(changeCount);
             retry(busy);
         } catch (Throwable failure) {
             restoreChanges();
-            object.measures().failed(changes);
+            object.measures().failed(changeCount);
             store.failed(object, failure);
             throw failure;
         }
@@ -172,7 +172,7 @@ final class CheckpointTask {
      * Returns the exception for a lock timeout. Only a timeout at shutdown is logged; otherwise the requester receives
      * the exception, or a trigger tries again.
      */
-    private RuntimeException busy() {
+    private RuntimeException lockTimeout() {
         if (reason != CheckpointReason.SHUTDOWN) {
             return new LockTimeoutException("No checkpoint of " + object
                     + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
@@ -191,7 +191,7 @@ final class CheckpointTask {
      */
     private void retry(ConcurrentModificationException busy) {
         if (attempt < MAX_ATTEMPTS) {
-            CheckpointTask next = new CheckpointTask(journal, triggers, pin, files, reason, needed);
+            CheckpointTask next = new CheckpointTask(journal, triggers, pin, files, reason, evenIfUnchanged);
             next.attempt = attempt + 1;
             next.run();
             return;
@@ -202,7 +202,7 @@ final class CheckpointTask {
                         + " @Checkpointed or @Journaled method, which a checkpoint waits for, or use one of"
                         + " java.util.concurrent",
                 busy);
-        object.measures().failed(0);
+        object.measures().failed(/* unwritten= */ 0);
         if (reason != CheckpointReason.LEFT_ALONE) { // The object was not idle after all; the pin tries again.
             store.failed(object, failure);
         }
@@ -217,7 +217,7 @@ final class CheckpointTask {
         try {
             unsaved = journal.forCheckpoint(); // Another replica may have become the primary.
             Object self = Objects.requireNonNull(object.object());
-            isLogged = LogCheckpoint.replacesFile(journal, reason, needed)
+            isLogged = LogCheckpoint.replacesFile(journal, reason, evenIfUnchanged)
                     && LogCheckpoint.write(journal, triggers, pin, isLast());
             return !isLogged && unsaved.watchList().suspend(() -> encode(self));
         } finally {
@@ -231,14 +231,14 @@ final class CheckpointTask {
         store.storage().hasten(log.last()); // Overlaps the journal write with encoding the state.
         boolean logsFirst = journal.backsFiles() && store.storage().failure() == null;
         if (!unsaved.findChanges(isLast(), logsFirst)
-                && !needed
+                && !evenIfUnchanged
                 && object.measures().changes() == 0) {
             return false;
         }
         if (logsFirst) {
             position = journal.commitBeforeFile();
         }
-        changes = object.measures().takeChanges();
+        changeCount = object.measures().takeChanges();
         ChangedParts parts = unsaved.takeForFile();
         taken = parts;
         settled = object.isSettled();
@@ -249,14 +249,15 @@ final class CheckpointTask {
         encoded = file;
         unsaved.encodeFile(file, self, base == null ? null : parts, base == null ? 0 : base.position(), logsFirst);
         Takeovers.reportShared(journal.forCommit());
-        journal.referred().save(false);
+        journal.referred().save(/* inOrder= */ false);
         if (!logsFirst) {
             if (log.last() == 0
                     && store.storage().durable() == 0
                     && store.storage().failure() == null) {
                 // No record can build on a file at position 0, because a base of 0 marks a whole state.
-                long unused = log.declared();
+                long unused = log.declared(); // Appends a declaration, which advances the position.
             }
+            // An archived journal must contain every change, so it gets a copy of the file.
             position = store.storage().isArchived() && store.storage().failure() == null
                     ? CheckpointAppender.appendCopy(object, file)
                     : Math.max(log.last(), store.storage().durable());
@@ -270,7 +271,7 @@ final class CheckpointTask {
                 reason == CheckpointReason.SHUTDOWN,
                 store.failureHistory().failures(),
                 store.failureHistory().millis());
-        log.cut();
+        log.cut(); // The earlier records may be pruned, so the object has to be declared again.
         return true;
     }
 
@@ -289,7 +290,7 @@ final class CheckpointTask {
         Objects.requireNonNull(encoded).records().forEach((type, bytes) -> output.add(type, to -> to.put(bytes)));
     }
 
-    private void written(Snapshot snapshot, long tookNanos) {
+    private void registerFile(Snapshot snapshot, long tookNanos) {
         StoredCheckpoint file = new StoredCheckpoint(snapshot, Objects.requireNonNull(header));
         files.add(file); // Add the file first, since a standby searches the files for everything that counts as saved.
         unsaved.fileWritten(position);
@@ -303,14 +304,14 @@ final class CheckpointTask {
             merge(file);
         }
         // Before a checkpoint is acknowledged as durable, the list of files must be durable too.
-        long list = files.appendList(file);
+        long listPosition = files.appendList(file);
         boolean awaited = reason == CheckpointReason.ASKED;
         if (awaited) {
-            store.storage().hasten(list);
+            store.storage().hasten(listPosition);
         }
         publish(written);
         if (awaited) {
-            store.storage().awaitDurable(list);
+            store.storage().awaitDurable(listPosition);
         }
         pin.saved();
     }
@@ -354,7 +355,7 @@ final class CheckpointTask {
      * Schedules the verification of the file, in short steps between calls. A long call ends the verification; the next
      * checkpoint then completes it.
      */
-    private static void finishLater(CallJournal journal) {
+    private static void verifyLater(CallJournal journal) {
         ObjectContext object = journal.object();
         var unused = object.store().writer().submit(() -> {
             while (journal.betweenCalls(

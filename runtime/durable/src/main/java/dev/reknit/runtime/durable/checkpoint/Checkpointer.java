@@ -68,7 +68,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         }
         if (object.isReady()) {
             used = true;
-            trigger(true);
+            trigger(/* byCall= */ true);
         } else if (object.state() == ObjectState.CLOSED && isUnlogged) {
             object.store().reportLateChange(object);
         }
@@ -79,14 +79,14 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         assert object.isLocked();
         object.measures().changed();
         used = true;
-        trigger(true);
+        trigger(/* byCall= */ true);
     }
 
     @Override
     public void changedOutside() {
         object.measures().changed();
         if (object.isReady()) {
-            trigger(false);
+            trigger(/* byCall= */ false);
         } else if (object.state() == ObjectState.CLOSED) {
             object.store().reportLateChange(object);
         }
@@ -128,7 +128,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     @Override
     public void checkpointNeeded() {
-        var unused = request(CheckpointReason.LEFT_ALONE, false);
+        var unused = request(CheckpointReason.LEFT_ALONE, /* evenIfUnchanged= */ false);
     }
 
     @Override
@@ -144,15 +144,17 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     // ---- checkpoints
 
     @Override
-    public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
+    public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged) {
         Object self = object.object();
-        if (self == null || (!needed && !used && object.store().storage().isStandby())) {
+        if (self == null
+                || (!evenIfUnchanged && !used && object.store().storage().isStandby())) {
             return CompletableFuture.completedFuture(null);
         }
         if (object.lock().residence() instanceof CheckpointRequests shared) {
-            return shared.request(reason, needed); // A shared object has to lock its row first.
+            return shared.request(reason, evenIfUnchanged); // In a shared store, the row must be locked first.
         }
-        CompletableFuture<@Nullable Void> written = object.store().writer().submit(object, task(self, reason, needed));
+        CompletableFuture<@Nullable Void> written =
+                object.store().writer().submit(object, task(self, reason, evenIfUnchanged));
         requested = written;
         return written;
     }
@@ -162,14 +164,14 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         writeNow(self, reason, false);
     }
 
-    /** As {@link #writeNow(Object, CheckpointReason)}; with {@code needed}, also if nothing has changed. */
-    public void writeNow(Object self, CheckpointReason reason, boolean needed) {
-        object.store().writer().run(object, task(self, reason, needed));
+    /** As {@link #writeNow(Object, CheckpointReason)}; with {@code evenIfUnchanged}, also if nothing has changed. */
+    public void writeNow(Object self, CheckpointReason reason, boolean evenIfUnchanged) {
+        object.store().writer().run(object, task(self, reason, evenIfUnchanged));
     }
 
-    private Runnable task(Object self, CheckpointReason reason, boolean needed) {
+    private Runnable task(Object self, CheckpointReason reason, boolean evenIfUnchanged) {
         return () -> {
-            new CheckpointTask(journal, triggers, pin, files, reason, needed).run();
+            new CheckpointTask(journal, triggers, pin, files, reason, evenIfUnchanged).run();
             Reference.reachabilityFence(self);
         };
     }
@@ -181,8 +183,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     }
 
     /**
-     * Logs the changes of a packed object on this thread, unless the thread would have to wait. Returns whether the
-     * changes were logged.
+     * Logs the changes of an object that has no files of its own ({@link LogCheckpoint}) on this thread, unless the
+     * thread would have to wait. Returns whether the changes were logged.
      */
     public boolean tryLogNow() {
         if (UndoLog.current() != null
@@ -193,8 +195,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         }
         try {
             return object.isReady()
-                    && LogCheckpoint.replacesFile(journal, CheckpointReason.RELEASED, false)
-                    && LogCheckpoint.write(journal, triggers, pin, true);
+                    && LogCheckpoint.replacesFile(journal, CheckpointReason.RELEASED, /* evenIfUnchanged= */ false)
+                    && LogCheckpoint.write(journal, triggers, pin, /* isLast= */ true);
         } finally {
             object.lock().unlock();
         }
@@ -213,8 +215,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
                         || journal.forCheckpoint().mayHaveChanged()
                         || isFarBehind()
                         || isRequested()
-                        || journal.forCheckpoint().auditFindsChanges(true))) {
-            CheckpointWriter.join(request(CheckpointReason.RELEASED, false));
+                        || journal.forCheckpoint().auditFindsChanges(/* last= */ true))) {
+            CheckpointWriter.join(request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false));
         }
     }
 
@@ -263,7 +265,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
             return;
         }
         try {
-            CheckpointWriter.join(request(CheckpointReason.RELEASED, false));
+            CheckpointWriter.join(request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false));
             pin.saved();
         } catch (FaultToleranceException | IllegalStateException unsaved) {
             if (wasWatched) {

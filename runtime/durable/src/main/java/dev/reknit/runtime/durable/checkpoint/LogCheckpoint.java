@@ -24,16 +24,16 @@ final class LogCheckpoint {
 
     /**
      * Returns whether a logged checkpoint may replace a file. It may not if the application has asked for a file, which
-     * is a restore point.
+     * is a restore point. Objects from {@code Checkpoints.get}, which the runtime manages, are exempt from that.
      */
-    static boolean replacesFile(CallJournal journal, CheckpointReason reason, boolean needed) {
+    static boolean replacesFile(CallJournal journal, CheckpointReason reason, boolean evenIfUnchanged) {
         ObjectContext object = journal.object();
-        boolean isImplicit = switch (reason) {
+        boolean isFileOptional = switch (reason) {
             case LOG_SIZE, LEFT_ALONE, RELEASED, SHUTDOWN -> true;
             case EVERY, INTERVAL, EVENT, ASKED -> object.isObtainedByKey();
         };
-        return isImplicit
-                && !needed
+        return isFileOptional
+                && !evenIfUnchanged
                 && isPacked(journal)
                 && object.store().storage().failure() == null;
     }
@@ -48,8 +48,9 @@ final class LogCheckpoint {
         CheckpointView unsaved = journal.forCheckpoint();
         Measures measures = journal.object().measures();
         try {
+            // The parts that saving reads must not count as handed out to a caller.
             unsaved.watchList().suspend(() -> {
-                if ((unsaved.findChanges(isLast, true) || measures.changes() > 0)
+                if ((unsaved.findChanges(isLast, /* logsFirst= */ true) || measures.changes() > 0)
                         && unsaved.pending().mayHaveNewParts()) {
                     journal.save();
                 }
@@ -61,7 +62,7 @@ final class LogCheckpoint {
         if (!unsaved.volume().isSmall()) {
             return false;
         }
-        measures.takeChanges();
+        measures.takeChanges(); // Resets the count, as a file would.
         triggers.reset();
         pin.saved();
         return true;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * grown large, and while the JVM exits. The timer of an interval keeps the changed object reachable. Thread-safe.
  */
 final class Triggers {
-    private static final double FIRST_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final double INITIAL_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final double MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final double MAX_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -26,13 +26,13 @@ final class Triggers {
     private final AtomicBoolean requested = new AtomicBoolean();
 
     /** Whether a trigger has fired while a checkpoint was pending. */
-    private volatile boolean another;
+    private volatile boolean firedWhilePending;
 
     @GuardedBy("this")
     private int callsSinceCheckpoint;
 
     private volatile @Nullable Cancellable timer;
-    private volatile double costNanos = FIRST_COST_NANOS;
+    private volatile double costNanos = INITIAL_COST_NANOS;
     private volatile boolean stopped;
 
     Triggers(ObjectContext object, CheckpointRequests requests) {
@@ -98,14 +98,14 @@ final class Triggers {
     }
 
     private void fire(CheckpointReason reason) {
-        another = true;
+        firedWhilePending = true;
         if (!stopped && requested.compareAndSet(false, true)) {
-            another = false;
-            var unused = requests.request(reason, false).whenComplete((done, failure) -> {
+            firedWhilePending = false;
+            var unused = requests.request(reason, /* evenIfUnchanged= */ false).whenComplete((done, failure) -> {
                 requested.set(false);
                 if (failure != null) {
                     changed(); // Tries again after the interval.
-                } else if (another) {
+                } else if (firedWhilePending) {
                     fire(reason);
                 }
             });

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * seconds is saved and unpinned, while an object in use stays pinned. An object with a checkpoint interval is left to
  * the {@link Triggers}.
  *
- * <p>The object is also pinned while it <i>may</i> have such changes: from the time a caller obtains a
- * {@linkplain WatchList watched part} until that part has been compared. Thread-safe.
+ * <p>The object is also pinned while it <i>may</i> have such changes: from the time a caller obtains an untracked part,
+ * such as an array, which is then {@linkplain WatchList watched}, until that part has been compared. Thread-safe.
  */
 final class UnsavedPin {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -57,7 +57,7 @@ final class UnsavedPin {
 
     /** The object is idle if its count of changes still has this value when the timer fires. */
     @GuardedBy("this")
-    private long changes;
+    private long changesAtTimerStart;
 
     @GuardedBy("this")
     private boolean closed;
@@ -81,7 +81,7 @@ final class UnsavedPin {
      */
     private synchronized void pinChanged() {
         isUnchanged = false;
-        changes = object.measures().changes();
+        changesAtTimerStart = object.measures().changes();
         pin();
     }
 
@@ -110,6 +110,7 @@ final class UnsavedPin {
         }
     }
 
+    /** Starts the timer of a pinned object, unless nothing is left to compare and its interval will save it. */
     @GuardedBy("this")
     private void scheduleIfDue(long minNanos) {
         if (pinned == null
@@ -119,7 +120,7 @@ final class UnsavedPin {
         }
         CheckpointStatus.Written last = object.measures().last();
         long affordable = COST_FACTOR * Math.max(comparisonNanos, last == null ? 0 : last.tookNanos());
-        changes = object.measures().changes();
+        changesAtTimerStart = object.measures().changes();
         timer = object.store()
                 .environment()
                 .scheduler()
@@ -131,7 +132,7 @@ final class UnsavedPin {
         boolean compares;
         synchronized (this) {
             timer = null;
-            idle = changes == object.measures().changes();
+            idle = changesAtTimerStart == object.measures().changes();
             compares = comparisonsLeft > 0;
             comparisonsLeft = Math.max(0, comparisonsLeft - 1);
         }
@@ -185,7 +186,8 @@ final class UnsavedPin {
                 return;
             }
         }
-        var unused = requests.request(CheckpointReason.LEFT_ALONE, false).whenComplete((done, failure) -> attempted());
+        var unused = requests.request(CheckpointReason.LEFT_ALONE, /* evenIfUnchanged= */ false)
+                .whenComplete((done, failure) -> afterCheckpointAttempt());
     }
 
     private boolean hasUnlogged() {
@@ -193,7 +195,7 @@ final class UnsavedPin {
     }
 
     /** Updates the pin after a checkpoint was written, or its failure was reported. */
-    private synchronized void attempted() {
+    private synchronized void afterCheckpointAttempt() {
         saved();
         scheduleIfDue(comparisonsLeft > 0 ? IDLE_NANOS : 2 * IDLE_NANOS);
     }
@@ -230,7 +232,7 @@ final class UnsavedPin {
                 if (cancelComparisons()) {
                     await(compare());
                 }
-                await(requests.request(CheckpointReason.LEFT_ALONE, false));
+                await(requests.request(CheckpointReason.LEFT_ALONE, /* evenIfUnchanged= */ false));
                 // Also wait for the task that follows a checkpoint, because that task keeps the object reachable too.
                 await(object.store().writer().submit(() -> {}));
             } catch (ExecutionException | TimeoutException unsaved) {

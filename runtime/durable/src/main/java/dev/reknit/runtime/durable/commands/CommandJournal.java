@@ -26,7 +26,7 @@ public final class CommandJournal extends CallJournal {
     private static final int MAX_FIRST_CALLS = 1 << 12;
 
     /** The copies that a call makes before its body runs. */
-    private static final CallChanges.Source OPENING = new CallChanges.Source() {
+    private static final CallChanges.Source BEFORE_BODY = new CallChanges.Source() {
         @Override
         public boolean hasRun() {
             return false;
@@ -41,7 +41,7 @@ public final class CommandJournal extends CallJournal {
     private final ReplayRisks risks = new ReplayRisks();
 
     /** Whether the running call is not journaled, but encloses one that is. */
-    private boolean mixed;
+    private boolean enclosesJournaled;
 
     /**
      * Whether a rollback has left a hash table in an iteration order that replaying the journal would not reproduce.
@@ -55,7 +55,7 @@ public final class CommandJournal extends CallJournal {
      * The value of {@link #count} when the last call ended. A different value at the end of the next call shows that
      * the call was journaled.
      */
-    private long entries;
+    private long countAtLastCall;
 
     public CommandJournal(ObjectContext object, ChangeListener listener) {
         super(object, listener);
@@ -83,21 +83,21 @@ public final class CommandJournal extends CallJournal {
     public void beforeCall(UndoLog log, int from) {
         assert object().isLocked();
         UnsavedState state = unsaved();
-        mixed |= object().lock().getHoldCount() > 1;
+        enclosesJournaled |= object().lock().getHoldCount() > 1;
         if (state.table().comparesLittle()) {
             state.compareIfSmall();
-        } else if (log.mark() != from && state.calls().read(OPENING, log, from)) {
-            state.pending().markUnlogged();
+        } else if (log.mark() != from && state.calls().read(BEFORE_BODY, log, from)) {
+            state.pending().markUnlogged(); // A part that was copied as the scope opened had changed earlier.
         }
         boolean anyNew = state.compareBeforeCall();
         if (differsFromJournal()) {
             state.adoptWrittenFile();
             if (differsFromJournal()) {
-                logChanges(log, true);
+                logChanges(log, /* savesReferred= */ true);
             }
         }
         if (state.baseline().isConstructed()) {
-            saveConstructed(() -> constructedAt = logChanges(log, true));
+            saveConstructed(() -> constructedAt = logChanges(log, /* savesReferred= */ true));
         }
         if (anyNew) {
             state.watchList().dropUnknown();
@@ -117,11 +117,12 @@ public final class CommandJournal extends CallJournal {
         }
         state.adoptWrittenFile();
         PendingChanges pending = state.pending();
+        // A command can refer to a part by its number only once the store has that part.
         if ((!state.table().isSaved(argument) || pending.underWay().has(argument))
                 && (!state.hasCheckpoint()
                         || !pending.changed().isEmpty()
                         || !pending.underWay().isEmpty())) {
-            logChanges(log, true);
+            logChanges(log, /* savesReferred= */ true);
         }
         return state.table().refer(argument);
     }
@@ -129,23 +130,25 @@ public final class CommandJournal extends CallJournal {
     @Override
     public boolean callEnded(UndoLog log, int from, boolean settled) {
         UnsavedState state = unsaved();
-        boolean journaled = entries != count();
-        entries = count();
-        if (entries == MAX_FIRST_CALLS && state.baseline().position() == constructedAt && newestFile() == null) {
+        boolean journaled = countAtLastCall != count();
+        countAtLastCall = count();
+        if (countAtLastCall == MAX_FIRST_CALLS
+                && state.baseline().position() == constructedAt
+                && newestFile() == null) {
             state.pending().changedAnything();
         }
-        boolean any = journaled
+        boolean hasChanges = journaled
                 ? risks.readOutermost(state, log, from)
                 : state.calls().readOutermost(CallChanges.Source.ORDINARY, log, from);
-        if (any) {
-            changed(journaled && !mixed);
+        if (hasChanges) {
+            changed(journaled && !enclosesJournaled);
         }
-        state.drift().committed(any);
-        mixed = false;
-        if (any || journaled) {
+        state.drift().committed(hasChanges);
+        enclosesJournaled = false;
+        if (hasChanges || journaled) {
             logIfRisky(log, settled);
         }
-        return any || journaled;
+        return hasChanges || journaled;
     }
 
     @Override
@@ -164,11 +167,12 @@ public final class CommandJournal extends CallJournal {
         }
     }
 
+    /** Logs the effects of a call whose replay may differ, if it is settled: no enclosing call can roll it back. */
     private void logIfRisky(UndoLog log, boolean settled) {
         if (risks.take() && settled && !object().hasReplicas() && object().isReady()) {
             try {
-                logChanges(log, true);
-                object().journal().belongsToCall();
+                logChanges(log, /* savesReferred= */ true);
+                object().journal().belongsToCall(); // The caller waits for this record too.
             } catch (RuntimeException | VirtualMachineError unlogged) {
                 // The command is in the journal, and the next checkpoint reports the cause.
             }
@@ -179,12 +183,12 @@ public final class CommandJournal extends CallJournal {
 
     @Override
     public void flush() {
-        logChanges(null, false);
+        logChanges(null, /* savesReferred= */ false);
     }
 
     @Override
     public void save() {
-        logChanges(null, true);
+        logChanges(null, /* savesReferred= */ true);
     }
 
     /** Appends a checkpoint and returns its position; {@code log} is null outside of calls. */
@@ -195,14 +199,14 @@ public final class CommandJournal extends CallJournal {
         long position;
         try {
             if (savesReferred) {
-                referred().save(true);
+                referred().save(/* inOrder= */ true);
             }
-            position = CheckpointAppender.append(object(), record, false);
+            position = CheckpointAppender.append(object(), record, /* ofUnit= */ false);
         } catch (Throwable failure) {
             state.recordFailed(record);
             throw failure;
         }
-        if (log != null && log.depth() > 1) {
+        if (log != null && log.depth() > 1) { // The rollback of an enclosing call has to cancel this checkpoint.
             ChangedParts parts = ChangedParts.nothing();
             parts.add(state.pending().changed());
             parts.add(state.pending().underWay());
@@ -241,8 +245,8 @@ public final class CommandJournal extends CallJournal {
         boolean wasReordered = reordered;
         reordered = peer.reordered;
         peer.reordered = wasReordered;
-        entries = count();
-        peer.entries = peer.count();
+        countAtLastCall = count();
+        peer.countAtLastCall = peer.count();
     }
 
     @Override

@@ -11,8 +11,8 @@ import java.util.Objects;
 
 /**
  * The undo log's entry for a checkpoint that was appended to the journal during a nested call. That checkpoint may
- * contain changes of the enclosing calls. If one of them is rolled back, this entry appends an abort record, so that
- * recovery skips the checkpoint.
+ * contain changes of the enclosing calls. If one of them is rolled back, this entry <i>voids</i> the checkpoint: it
+ * appends an abort record, so that recovery skips the checkpoint.
  */
 final class LoggedCheckpointUndo extends Undo {
     private static final Undo INSTANCE = new LoggedCheckpointUndo();
@@ -31,7 +31,7 @@ final class LoggedCheckpointUndo extends Undo {
 
     /** Adds the undo entry for a checkpoint that the innermost scope has logged. */
     static void note(UndoLog log, Enclosed checkpoint) {
-        log.begin(1, 1);
+        log.begin(1, 1); // Space for one reference and one long.
         log.put(checkpoint);
         log.put((long) log.depth());
         log.end(INSTANCE);
@@ -43,14 +43,14 @@ final class LoggedCheckpointUndo extends Undo {
      */
     @Override
     protected void undo(UndoLog log) {
-        long depth = log.takeNumber();
+        long depthWhenLogged = log.takeNumber();
         Enclosed checkpoint = (Enclosed) Objects.requireNonNull(log.takeReference());
-        if (log.depth() < depth) {
+        if (log.depth() < depthWhenLogged) {
             restoreChanges(checkpoint);
             appendAbort(checkpoint);
             log.afterwards(() -> awaitAbort(checkpoint.journal()));
         } else {
-            log.logAgain(() -> note(log, checkpoint));
+            log.logAgain(() -> note(log, checkpoint)); // An enclosing scope may still fail, and needs the entry.
         }
     }
 

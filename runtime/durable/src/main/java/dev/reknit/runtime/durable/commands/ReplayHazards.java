@@ -8,16 +8,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the replay problems of a class that was woven to log effects but has its calls logged instead. This happens
- * if its store is configured to be replicated, or if a subclass logs calls. The weaver lists the problems in the
- * class's marker field, one per line, prefixed with {@code E} for an error or {@code W} for a warning. Thread-safe.
+ * Reports the replay problems of a class that was woven to journal changed values (effects), but whose calls are
+ * journaled and replayed instead. This happens if its store is configured to be replicated, or if a subclass logs
+ * calls. The weaver lists the problems in the class's marker field, one per line, prefixed with {@code E} for an error
+ * or {@code W} for a warning. Thread-safe.
  */
 public final class ReplayHazards {
     private static final String MARKER = "reknit$effects";
 
     private final Environment environment;
 
-    private final ClassValue<AtomicBoolean> passed = new ClassValue<>() {
+    private final ClassValue<AtomicBoolean> checked = new ClassValue<>() {
         @Override
         protected AtomicBoolean computeValue(Class<?> type) {
             return new AtomicBoolean();
@@ -34,7 +35,7 @@ public final class ReplayHazards {
      * @throws IllegalStateException if its calls are logged and cannot be replayed
      */
     public void check(Class<?> type, boolean replicated) {
-        if (passed.get(type).get()) {
+        if (checked.get(type).get()) {
             return;
         }
         if (replicated || hazards(type) == null) {
@@ -42,7 +43,7 @@ public final class ReplayHazards {
                 Objects.requireNonNullElse(hazards(each), "").lines().forEach(line -> report(type, replicated, line));
             }
         }
-        passed.get(type).set(true);
+        checked.get(type).set(true);
     }
 
     private void report(Class<?> type, boolean replicated, String line) {
@@ -54,6 +55,7 @@ public final class ReplayHazards {
         environment.publish(new Event.AnnotationDoubtful(type.getClassLoader(), type.getName(), line.substring(1)));
     }
 
+    /** Returns the lines of a class's own marker field; null if it has none, as when it was woven to log calls. */
     private static @Nullable String hazards(Class<?> type) {
         try {
             Field marker = type.getDeclaredField(MARKER);

@@ -16,19 +16,19 @@ final class ReplayRisks implements CallChanges.Source {
     /** Whether the state that is being read has a saved version. */
     private boolean hasCheckpoint;
 
-    /** As {@link CallChanges#readOutermost}. */
+    /** Reads the undo log entries of an outermost call on the object, and returns whether it has changed anything. */
     boolean readOutermost(UnsavedState state, UndoLog log, int from) {
         hasCheckpoint = state.hasCheckpoint();
-        return end(state, state.calls().readOutermost(this, log, from));
+        return noteIterationOrder(state, state.calls().readOutermost(this, log, from));
     }
 
-    /** As {@link CallChanges#readInner}. */
+    /** As {@link #readOutermost}, for a call that is nested in another call on the object. */
     boolean readInner(UnsavedState state, UndoLog log, int from) {
         hasCheckpoint = state.hasCheckpoint();
-        return end(state, state.calls().readInner(this, log, from));
+        return noteIterationOrder(state, state.calls().readInner(this, log, from));
     }
 
-    private boolean end(UnsavedState state, boolean changed) {
+    private boolean noteIterationOrder(UnsavedState state, boolean changed) {
         // The call has iterated a hash table that may have another order in the next process.
         nondeterministic |= state.table().writtenHash().takeUnsteadyOrder();
         return changed;
@@ -60,8 +60,8 @@ final class ReplayRisks implements CallChanges.Source {
     }
 
     /**
-     * Treats the part like a changed copy. Its new fingerprint hides any write by another thread, which the next call
-     * would otherwise have found.
+     * Applies the same rule to a part that unwoven code has changed. The part has just got a new fingerprint, which
+     * hides any write by another thread from the comparison before the next call.
      */
     @Override
     public void touchedCompared(Object part) {

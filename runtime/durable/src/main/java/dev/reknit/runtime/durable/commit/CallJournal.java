@@ -36,7 +36,7 @@ public abstract class CallJournal implements JournalMode {
     private @Nullable StoredCheckpoint newestFile;
 
     /** Whether the state was encoded since the last {@link #commitRestoredParts}. */
-    private volatile boolean encoded;
+    private volatile boolean encodedSinceRestore;
 
     /** Whether {@link OtherOwners} has waited in vain for the lock since the state was last encoded. */
     volatile boolean isStalled;
@@ -56,15 +56,15 @@ public abstract class CallJournal implements JournalMode {
 
     // ---- calls
 
-    /** As {@link dev.reknit.runtime.journal.JournalOwner#effects}. */
+    /** Returns the means to log calls as redo records; null if this mode logs commands. */
     public @Nullable EffectLogging effects() {
         return null;
     }
 
-    /** As {@link dev.reknit.runtime.journal.JournalOwner#beforeCall}. */
+    /** Logs, before a command, the changes that were made outside of journaled calls. */
     public void beforeCall(UndoLog log, int from) {}
 
-    /** As {@link dev.reknit.runtime.journal.JournalOwner#numberOf}. */
+    /** Returns the part number of a command's argument; 0 if it is no part of the state. May append a record. */
     public long numberOf(Object argument, UndoLog log) {
         return 0;
     }
@@ -82,7 +82,7 @@ public abstract class CallJournal implements JournalMode {
 
     // ---- changes outside of journaled calls
 
-    /** Appends the changes that were made outside of journaled calls. The caller saves the referred objects. */
+    /** Appends the changes that were made outside of journaled calls. The caller saves the {@link ReferredObjects}. */
     public abstract void flush();
 
     /** As {@link #flush}, after saving the referred objects. */
@@ -150,14 +150,14 @@ public abstract class CallJournal implements JournalMode {
      * changes. Takes the lock, and does not throw.
      */
     public final void commitRestoredParts() {
-        if (!encoded || !object.saves() || object.hasReplicas()) {
+        if (!encodedSinceRestore || !object.saves() || object.hasReplicas()) {
             return;
         }
         try {
             boolean appended = betweenCalls(() -> {
                 flush();
-                referred.save(false);
-                encoded = false;
+                referred.save(/* inOrder= */ false);
+                encodedSinceRestore = false;
                 return true;
             });
             if (appended) {
@@ -168,7 +168,7 @@ public abstract class CallJournal implements JournalMode {
         }
     }
 
-    /** As {@link UnsavedState#betweenCalls}, for the state that the object has once the lock is acquired. */
+    /** Runs an action with the object's lock, and returns its result; false if calls keep the lock busy. */
     public final boolean betweenCalls(BooleanSupplier action) {
         return BetweenCalls.run(object.lock(), () -> unsaved.watchList().suspend(action));
     }
@@ -193,8 +193,8 @@ public abstract class CallJournal implements JournalMode {
 
     /** Notes that the state is about to be encoded, for a record or a file. */
     public final void beforeEncoding() {
-        if (!encoded) {
-            encoded = true;
+        if (!encodedSinceRestore) {
+            encodedSinceRestore = true;
         }
         if (isStalled) {
             isStalled = false;

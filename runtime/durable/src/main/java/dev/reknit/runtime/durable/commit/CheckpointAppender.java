@@ -14,38 +14,38 @@ public final class CheckpointAppender {
     private CheckpointAppender() {}
 
     /**
-     * Appends a checkpoint, and returns the position of its last part.
+     * Appends a checkpoint, and returns the position of its last record.
      *
      * @param ofUnit whether the checkpoint takes effect only if a transaction commits; the record of that transaction
      *     then holds the timestamp
      */
-    public static long append(ObjectContext object, EncodedCheckpoint taken, boolean ofUnit) {
+    public static long append(ObjectContext object, EncodedCheckpoint checkpoint, boolean ofUnit) {
         assert object.isLocked();
-        return append(object, taken, ofUnit ? null : CheckpointStamp.now(false));
+        return append(object, checkpoint, ofUnit ? null : CheckpointStamp.now(/* isCopy= */ false));
     }
 
     /** Appends a copy of a checkpoint that is about to be written to a file, and returns the position for that file. */
-    public static long appendCopy(ObjectContext object, EncodedCheckpoint taken) {
-        return append(object, taken, CheckpointStamp.now(true));
+    public static long appendCopy(ObjectContext object, EncodedCheckpoint checkpoint) {
+        return append(object, checkpoint, CheckpointStamp.now(/* isCopy= */ true));
     }
 
-    private static long append(ObjectContext object, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
+    private static long append(ObjectContext object, EncodedCheckpoint checkpoint, @Nullable CheckpointStamp stamp) {
         ObjectLog journal = object.log();
         CheckpointHeader header = new CheckpointHeader(
                 object.identity(),
-                journal.declared(),
+                journal.declared(), // The object's id in the journal; appends a declaration if necessary.
                 journal.hash(),
-                taken.root(),
-                taken.base(),
-                false,
+                checkpoint.root(),
+                checkpoint.base(),
+                /* clean= */ false,
                 object.store().failureHistory().failures(),
                 object.store().failureHistory().millis());
         List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
-        List<byte[]> all = new ArrayList<>(List.of(stamp == null ? header.bytes() : stamp.behind(header)));
-        taken.records().forEach((type, bytes) -> {
+        List<byte[]> records = new ArrayList<>(List.of(stamp == null ? header.bytes() : stamp.behind(header)));
+        checkpoint.records().forEach((type, bytes) -> {
             types.add(type);
-            all.add(bytes);
+            records.add(bytes);
         });
-        return journal.checkpoint(types, all, stamp == null);
+        return journal.checkpoint(types, records, /* ofUnit= */ stamp == null);
     }
 }

@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  * The commit path of journaled and atomic calls: writes the unsaved changes of some objects of one store as one redo
  * record.
  *
- * <p>The steps are {@link #encode}, then {@link #append} or {@link #spill}, then {@link #appended}. If one of the first
- * two fails, {@link #abandon} leaves the changes for the next commit. The caller holds the locks of all objects
- * throughout, and waits for the fsync after releasing them. A commit that has ended can be used again.
+ * <p>The steps are {@link #encode}, then {@link #append} or {@link #spill} (which writes the changes as separate
+ * records), then {@link #appended}. If one of the first two fails, {@link #abandon} leaves the changes for the next
+ * commit. The caller holds the locks of all objects throughout, and waits for the fsync after releasing them. A commit
+ * that has ended can be used again.
  */
 final class Commit implements RecordWriter {
-    /** The empty array that represents a missing label or missing arguments. */
+    /** The empty array that represents a missing label (the name of the called method) or missing arguments. */
     static final byte[] NONE = {};
 
     /** The maximum number of attempts to encode a state whose collections another thread is changing. */
@@ -48,6 +49,7 @@ final class Commit implements RecordWriter {
         /** Null unless the commit is in progress. */
         private @Nullable EncodedCheckpoint changes;
 
+        /** The position of the separate records with the changes; 0 if the redo record itself has them. */
         private long spilledAt;
 
         Member(CallJournal journal) {
@@ -125,14 +127,14 @@ final class Commit implements RecordWriter {
         long bytes = (long) SECTION_BYTES + label.length + arguments.length;
         for (int i = 0; i < members.size(); i++) {
             assert members.get(i).journal.object().isLocked();
-            members.get(i).log.declared();
+            members.get(i).log.declared(); // Appends the object's declaration, if the journal lacks it.
             bytes += SECTION_BYTES + members.get(i).changes().records().chunkBytes();
         }
         if (bytes > members.get(0).log.maxRecordBytes()) {
             spill();
         }
         try {
-            members.forEach(each -> each.log.beginAppend());
+            members.forEach(each -> each.log.beginAppend()); // Prevents pruning until the record is indexed.
             position = store.append(RecordType.COMMIT, this, Durability.ASYNC);
             for (int i = 0; i < members.size(); i++) {
                 Member each = members.get(i);
@@ -149,7 +151,7 @@ final class Commit implements RecordWriter {
     List<UnitRecord.Part> spill() {
         List<UnitRecord.Part> parts = new ArrayList<>(members.size());
         for (Member each : members) {
-            each.spilledAt = CheckpointAppender.append(each.journal.object(), each.changes(), true);
+            each.spilledAt = CheckpointAppender.append(each.journal.object(), each.changes(), /* ofUnit= */ true);
             parts.add(new UnitRecord.Part(each.log.number(), each.spilledAt));
         }
         return parts;
@@ -187,7 +189,7 @@ final class Commit implements RecordWriter {
             try {
                 each.journal.appended(changes, each.spilledAt != 0 ? each.spilledAt : position);
             } catch (VirtualMachineError exhausted) {
-                each.journal.forCommit().pending().replaced();
+                each.journal.forCommit().pending().replaced(); // The next record has the whole state.
             }
         }
     }

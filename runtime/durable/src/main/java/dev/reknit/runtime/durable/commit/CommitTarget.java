@@ -14,6 +14,6 @@ public interface CommitTarget {
     /** Notes that the journal contains a committed atomic unit that changed the object. */
     void changedByUnit();
 
-    /** Notes that the journal contains the outcome of the unit for which the object was in doubt. */
+    /** Notes that the journal contains the outcome of the object's two-phase commit, which was unknown until now. */
     void resolved();
 }

@@ -36,16 +36,16 @@ final class CommitVerification {
     private final ObjectContext object;
 
     /** The position up to which the stored records have to reach. */
-    private final long needed;
+    private final long requiredPosition;
 
     private final List<Chunk> chunks = new ArrayList<>();
     private long root;
 
     private record Chunk(int type, byte[] bytes) {}
 
-    private CommitVerification(ObjectContext object, long needed) {
+    private CommitVerification(ObjectContext object, long requiredPosition) {
         this.object = object;
-        this.needed = needed;
+        this.requiredPosition = requiredPosition;
     }
 
     /**
@@ -65,13 +65,18 @@ final class CommitVerification {
         CommitVerification stored =
                 new CommitVerification(object, state.pending().baseline().position());
         try {
+            // A record with the base 0 has the whole state, so nothing stored is needed.
             if ((pending != null && pending.base() == 0) || stored.read()) {
                 if (pending != null) {
                     pending.records().forEach(stored::add);
                     stored.root = pending.root();
                 }
                 Verification.checkCommit(
-                        call, self, state.table()::number, unset, others -> stored.decode(self, others));
+                        call,
+                        self,
+                        state.table()::number,
+                        unset,
+                        referredObjects -> stored.decode(self, referredObjects));
             }
         } catch (StateReadException unreadable) {
             String path = self.getClass().getSimpleName();
@@ -104,12 +109,13 @@ final class CommitVerification {
         log.read(source, object.store().storage());
         root = log.isAny() ? log.root() : root;
 
-        if (log.gap() != 0 || log.position() < needed) {
-            throw new StateReadException("its records end at position " + log.position() + " instead of " + needed);
+        if (log.gap() != 0 || log.position() < requiredPosition) {
+            throw new StateReadException(
+                    "its records end at position " + log.position() + " instead of " + requiredPosition);
         }
     }
 
-    /** Reads the newest checkpoint or packed image. */
+    /** Reads the newest whole state, from checkpoint files or from a pack. */
     private RecoveryRule.Base readBase(ObjectSource source) {
         RecoveryRule.Base base = source.base();
         source.read(base, this::add);
@@ -121,15 +127,16 @@ final class CommitVerification {
         chunks.add(new Chunk(type, bytes));
     }
 
-    private Verification.Decoded decode(Object self, List<Object> others) {
-        GraphDecoding decoding = new GraphDecoding(object.types().with((type, key) -> find(others, type, key)));
+    private Verification.Decoded decode(Object self, List<Object> referredObjects) {
+        GraphDecoding decoding =
+                new GraphDecoding(object.types().with((type, key) -> find(referredObjects, type, key)));
         chunks.forEach(each -> decoding.record(each.type, each.bytes));
         return new Verification.Decoded(decoding.readFields(self, root), decoding.numbers());
     }
 
-    /** Resolves a reference without loading anything. */
-    private static Object find(List<Object> others, Class<?> type, @Nullable String key) {
-        for (Object each : others) {
+    /** Resolves a reference to another durable object without loading anything. */
+    private static Object find(List<Object> referredObjects, Class<?> type, @Nullable String key) {
+        for (Object each : referredObjects) {
             if (type.isInstance(each)
                     && InstanceLock.of(each).listener() instanceof StateOwner owner
                     && Objects.equals(owner.key(), key)) {

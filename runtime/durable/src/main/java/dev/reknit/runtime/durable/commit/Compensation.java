@@ -23,12 +23,12 @@ final class Compensation implements Runnable {
         this.object = journal.object();
         this.journal = journal;
         this.log = log;
-        parts.accept(restored);
+        parts.accept(restored); // Fills the set.
     }
 
     /**
-     * Commits the restored parts. To avoid a deadlock, waits for the object's lock only when this thread holds no other
-     * lock.
+     * Commits the restored parts. To avoid a deadlock, waits for a busy lock only {@linkplain UndoLog#afterwards after}
+     * this thread's outermost call has released its locks.
      */
     @Override
     public void run() {

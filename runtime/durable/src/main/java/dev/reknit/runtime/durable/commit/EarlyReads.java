@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Handles reads of changes that are not durable yet.
  *
  * <p>A call releases the object's lock before its record is durable, so that the next calls share the fsync. Meanwhile
- * other threads can read changes that a crash would lose. A call whose {@linkplain Answer answer} must be durable waits
- * for that record. Other reads do not, since each would wait for an fsync while the object is being written. Instead,
- * the first such read is reported, and so is the first read without the lock that overlaps a call.
+ * other threads can read changes that a crash would lose. A call whose outcome may depend only on durable changes
+ * ({@link Answer#SAFE}) waits for that record. Other reads do not, since each would wait for an fsync while the object
+ * is being written. Instead, the first such read is reported, and so is the first read without the lock that overlaps a
+ * call.
  */
 public final class EarlyReads {
     private final ObjectContext object;
@@ -69,15 +70,16 @@ public final class EarlyReads {
         holderChanged = true;
     }
 
-    /** As {@link dev.reknit.runtime.state.CommitListener#leaving}. */
+    /** Called before an outermost call or a transaction releases the lock. Arranges its wait, or reports its read. */
     public void leaving(Answer answer, @Nullable Site site) {
-        boolean asks = !holderAwaits && answer != Answer.JOURNALED && !(answer == Answer.VOID && holderChanged);
+        // A journaled call is as durable as its own record, and a void method that changes the object is a write.
+        boolean countsAsRead = !holderAwaits && answer != Answer.JOURNALED && !(answer == Answer.VOID && holderChanged);
         holderAwaits = false;
         holderChanged = false;
         inAwaitedCall = false;
-        if (asks && answer == Answer.SAFE && isAhead()) {
+        if (countsAsRead && answer == Answer.SAFE && isFsyncPending()) {
             UndoLog.afterScopes(await);
-        } else if (asks && !reported && isAhead()) {
+        } else if (countsAsRead && !reported && isFsyncPending()) {
             UndoLog.afterScopes(() -> reportEarlyRead(site));
         }
     }
@@ -88,12 +90,12 @@ public final class EarlyReads {
         if (lock.listener() instanceof CommitTarget target) {
             EarlyReads reads = target.calls().earlyReads();
             if (!lock.isLocked()) {
-                if (!reads.reported && reads.isAhead()) {
+                if (!reads.reported && reads.isFsyncPending()) {
                     reads.reportEarlyRead(reader(gate));
                 }
             } else if (!reads.reportedOverlap
                     && !lock.isHeldByCurrentThread()
-                    && (reads.inAwaitedCall || lock.isHeldByUnit() || reads.isAhead())) {
+                    && (reads.inAwaitedCall || lock.isHeldByUnit() || reads.isFsyncPending())) {
                 reads.reportOverlap(reader(gate));
             }
         }
@@ -103,7 +105,7 @@ public final class EarlyReads {
      * Returns whether the last awaited record is not durable yet. Returns false after the store has failed: the failure
      * was reported, and the store's objects may still be read.
      */
-    private boolean isAhead() {
+    private boolean isFsyncPending() {
         long position = awaited.getAcquire();
         return position != 0 && position > store.durable() && store.failure() == null;
     }

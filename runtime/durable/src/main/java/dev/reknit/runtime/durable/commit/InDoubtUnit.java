@@ -21,20 +21,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finishes a two-phase commit whose outcome is unknown because the deciding store or database did not answer, once that
- * is available again. Until then, the objects of the transaction (the {@linkplain dev.reknit.runtime.durable unit})
- * reject changes.
+ * Finishes a two-phase commit whose outcome is unknown because its decider, a store or a database, did not answer.
+ * Until the decider answers, the objects of the transaction (the {@linkplain dev.reknit.runtime.durable unit}) reject
+ * changes.
  *
- * <p>The undo log ends with the call. So the objects are rolled back at once, and get their new state from an in-memory
- * copy if the unit turns out to have committed. A deciding store has applied its own part, and commits it as soon as
- * the store resumes, so the objects of that store keep their new state. Used by one thread at a time.
+ * <p>The undo log ends with the call. So if a database decides, the objects are rolled back at once, and get their new
+ * state from an in-memory copy if the unit turns out to have committed. A deciding store has applied its own changes,
+ * and commits it as soon as the store resumes, so the objects of that store keep their new state. Used by one thread at
+ * a time.
  */
 public final class InDoubtUnit {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Environment environment = Environment.current();
     private final AtomicUnit unit;
-    private final Participant decides;
+    private final Participant decider;
     private final List<StoreParticipant> stores = new ArrayList<>();
     private final List<Suspended> objects = new ArrayList<>();
 
@@ -49,15 +50,18 @@ public final class InDoubtUnit {
         }
     }
 
-    private InDoubtUnit(AtomicUnit unit, Participant decides) {
+    private InDoubtUnit(AtomicUnit unit, Participant decider) {
         this.unit = unit;
-        this.decides = decides;
+        this.decider = decider;
     }
 
-    /** As {@link LogParticipant#resolveLater}. */
-    static boolean suspend(AtomicUnit unit, Participant decides, List<Participant> prepared) {
-        InDoubtUnit created = new InDoubtUnit(unit, decides);
-        if (!created.canAnswer() || !prepared.stream().allMatch(created::add)) {
+    /**
+     * Suspends the objects of the prepared participants until the outcome is known, or closes them if only a restart
+     * can resolve it. Returns whether the caller has to roll the unit back in memory meanwhile.
+     */
+    static boolean suspend(AtomicUnit unit, Participant decider, List<Participant> prepared) {
+        InDoubtUnit created = new InDoubtUnit(unit, decider);
+        if (!created.canDeciderAnswer() || !prepared.stream().allMatch(created::add)) {
             prepared.forEach(each -> each.doubt(unit));
             return false;
         }
@@ -65,7 +69,7 @@ public final class InDoubtUnit {
         created.objects.forEach(each -> each.context().setInDoubt(why));
         created.stores.forEach(StoreParticipant::abandon);
         created.askLater();
-        return decides instanceof OuterTransaction;
+        return decider instanceof OuterTransaction;
     }
 
     /** Throws if an object is in doubt, because the next object with its key would miss the outcome. */
@@ -75,8 +79,8 @@ public final class InDoubtUnit {
         }
     }
 
-    private boolean canAnswer() {
-        return decides instanceof OuterTransaction || (decides instanceof StoreParticipant store && !store.isClosed());
+    private boolean canDeciderAnswer() {
+        return decider instanceof OuterTransaction || (decider instanceof StoreParticipant store && !store.isClosed());
     }
 
     /** Adds a prepared participant. Returns false if only a restart can resolve the participant. */
@@ -91,7 +95,7 @@ public final class InDoubtUnit {
                 return false;
             }
             try {
-                StateImage image = decides instanceof OuterTransaction ? StateImage.of(self, each.types()) : null;
+                StateImage image = decider instanceof OuterTransaction ? StateImage.of(self, each.types()) : null;
                 objects.add(new Suspended(target, self, image));
             } catch (RuntimeException | OutOfMemoryError noImage) {
                 return false;
@@ -101,7 +105,7 @@ public final class InDoubtUnit {
     }
 
     private void askLater() {
-        if (canAnswer() && !stores.stream().allMatch(StoreParticipant::isClosed)) {
+        if (canDeciderAnswer() && !stores.stream().allMatch(StoreParticipant::isClosed)) {
             var unused = environment
                     .scheduler()
                     .schedule(PAUSE_NANOS, () -> IoThread.executor().execute(this::resolve));
@@ -110,40 +114,40 @@ public final class InDoubtUnit {
 
     private void resolve() {
         try (Environment.Binding here = environment.bind()) {
-            boolean isKept;
+            boolean isCommitted;
             try {
-                isKept = ask();
+                isCommitted = askWhetherCommitted();
             } catch (StoreException unreachable) {
                 askLater();
                 return;
             }
-            stores.forEach(each -> each.appendOutcome(isKept ? Kind.FINISHED : Kind.DROPPED));
-            objects.forEach(each -> resume(each, isKept));
-            stores.forEach(each ->
-                    environment.publish(new AtomicEvent.Settled(each.name(), unit.toString(), decides.name(), isKept)));
+            stores.forEach(each -> each.appendOutcome(isCommitted ? Kind.FINISHED : Kind.DROPPED));
+            objects.forEach(each -> resume(each, isCommitted));
+            stores.forEach(each -> environment.publish(
+                    new AtomicEvent.Settled(each.name(), unit.toString(), decider.name(), isCommitted)));
         }
     }
 
-    private boolean ask() {
+    private boolean askWhetherCommitted() {
         for (StoreParticipant each : stores) {
             if (!each.isClosed()) {
                 each.log().awaitDurable(each.position());
             }
         }
-        Decider database = Deciders.of(environment).find(decides.name());
-        if (database == null) {
-            decides.awaitDecision(unit);
+        Decider database = Deciders.of(environment).find(decider.name());
+        if (database == null) { // A store decides: the unit has committed once its record is durable.
+            decider.awaitDecision(unit);
         }
         return database == null || database.isKept(unit.id());
     }
 
-    private void resume(Suspended suspended, boolean isKept) {
+    private void resume(Suspended suspended, boolean isCommitted) {
         ObjectContext object = suspended.context();
         object.lock().lock();
         try {
-            object.setInDoubt(null);
+            object.setInDoubt(/* why= */ null);
             suspended.target.resolved();
-            if (isKept && object.isReady()) {
+            if (isCommitted && object.isReady()) {
                 suspended.target.calls().forCommit().pending().replaced();
                 if (suspended.committed != null) {
                     suspended.committed.fill(suspended.self);

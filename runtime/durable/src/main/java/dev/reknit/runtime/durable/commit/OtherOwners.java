@@ -40,8 +40,8 @@ final class OtherOwners {
     }
 
     /**
-     * Locks the idle owners of the unwoven parts that an atomic unit has changed, so that they commit with it. Waiting for
-     * a busy owner could deadlock, so that owner commits once the unit has released its locks.
+     * Locks the idle owners of the unwoven parts that an atomic unit has changed, so that they commit with it. Waiting
+     * for a busy owner could deadlock, so that owner commits once the unit has released its locks.
      *
      * @return the parts that are saved apart from the unit
      * @throws dev.reknit.RefusedCallException if an owner has other copies, which may have changed meanwhile
@@ -49,7 +49,7 @@ final class OtherOwners {
     static List<Object> lock(AtomicUnit unit, UndoLog log) {
         OtherOwners busy = new OtherOwners(
                 log, each -> each.store().storage().awaitDurable(each.log().last()));
-        List<Object> apart = new ArrayList<>();
+        List<Object> savedSeparately = new ArrayList<>();
         for (Object part : WrittenObjects.since(log, 0)) {
             for (Object root : StateParts.unlockedOwners(part)) {
                 if (InstanceLock.listenerOf(root) instanceof CommitTarget target
@@ -58,10 +58,10 @@ final class OtherOwners {
                     if (isOnlyCopy(owner)) {
                         if (!unit.lockIfIdle(root, IoThread.class::isInstance, owner)) {
                             busy.defer(target, part);
-                            apart.add(part);
+                            savedSeparately.add(part);
                         }
                     } else if (StateParts.isUsedByAnother(part, log)) {
-                        apart.add(part); // The unit may only have read the part, and could not roll it back.
+                        savedSeparately.add(part); // The unit may only have read the part, and could not roll it back.
                     } else if (target.calls()
                             .betweenCalls(() -> target.calls().forCommit().has(part))) {
                         throw UnitChanges.notLocked(unit, part, owner);
@@ -69,10 +69,10 @@ final class OtherOwners {
                 }
             }
         }
-        return apart;
+        return savedSeparately;
     }
 
-    /** Has the owners of the parts that a journaled call has changed commit them, once the call has released its lock. */
+    /** Makes other owners commit the parts that a journaled call has changed, once it has released its lock. */
     static void commitAfter(JournaledMethod method, CommitView own, UndoLog log, int from) {
         OtherOwners owners =
                 new OtherOwners(log, each -> each.log().awaitCall(each.log().last(), method));
@@ -93,8 +93,9 @@ final class OtherOwners {
     }
 
     /**
-     * Returns whether a call on the owner has made the change, so that its annotation decides when the change is saved. A
-     * getter unsettles its object too, if it returns an unwoven part.
+     * Returns whether a nested call on the owner has made the change, so that its annotation decides when the change is
+     * saved. After such a call the owner is not <i>settled</i>: the enclosing call can still roll it back. That alone
+     * is no proof, because a getter that returns an unwoven part has the same effect.
      */
     private static boolean isLeftToOwnCall(ObjectContext owner, Object part) {
         return !owner.isSettled()
@@ -118,6 +119,7 @@ final class OtherOwners {
         return root == null ? StateParts.unlockedOwners(part) : List.of(root);
     }
 
+    /** Returns whether an object has neither copies in other processes nor replicas. */
     private static boolean isOnlyCopy(ObjectContext owner) {
         return !owner.isMovable() && !owner.hasReplicas();
     }
@@ -147,7 +149,10 @@ final class OtherOwners {
         }
     }
 
-    /** Gives up on a call that waits itself, possibly for this thread. The owner's next commit then has the change. */
+    /**
+     * Runs an action with the owner's lock. Gives up if the call that holds it takes too long, or is itself waiting,
+     * possibly for this thread. The owner's next commit then has the change.
+     */
     private static void runWhenIdle(CallJournal journal, BooleanSupplier action) {
         InstanceLock lock = journal.object().lock();
         if (journal.isStalled && lock.isLocked()) {

@@ -25,6 +25,7 @@ final class RedoCall extends JournalGate.JournaledCall {
     private final RedoListener journal;
     private final UndoLog log;
     private @Nullable JournaledMethod method;
+    /** Whether the call itself waits for the fsync; otherwise {@link JournalGate#awaitSafe} does so later. */
     private boolean waits;
 
     /** Returns the encoded arguments. Set while the call's arguments are being added. */
@@ -43,7 +44,7 @@ final class RedoCall extends JournalGate.JournaledCall {
         this.log = log;
     }
 
-    boolean isOf(Scope scope) {
+    boolean isReusableFor(Scope scope) {
         return scope() == scope && method == null;
     }
 
@@ -69,6 +70,7 @@ final class RedoCall extends JournalGate.JournaledCall {
         return values.begin(method());
     }
 
+    /** Completes the encoding of the arguments, before the body runs. */
     @Override
     public void written() {
         arguments = Objects.requireNonNull(encoding).get();
@@ -103,8 +105,8 @@ final class RedoCall extends JournalGate.JournaledCall {
         JournaledMethod called = method();
         log.endRedo();
         try {
-            object.lock().returned(result);
-            scope().commit(result, journal);
+            object.lock().returned(result); // An untracked result is compared later, since the caller may change it.
+            scope().commit(result, journal); // Appends the record, and calls committed().
         } finally {
             end();
         }

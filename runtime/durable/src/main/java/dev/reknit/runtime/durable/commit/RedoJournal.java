@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Journals the effects of calls on one durable object. Guarded by the object's lock, except for {@link #compensate}.
  *
  * <p>The redo records of an object form a chain without gaps: each applies to the state as of the previous one. No
- * record is ever voided, and a checkpoint file has the state as of one of them. So recovery can start at any retained
- * file, and reaches the same state.
+ * record is ever cancelled, and a checkpoint file has the state as of one of them. So recovery can start at any
+ * retained file, and reaches the same state.
  */
 public final class RedoJournal extends CallJournal implements EffectLogging {
     private final ObjectLog records;
@@ -71,7 +71,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         records.checkOpen(method);
         records.checkWritable(method);
         RedoCall call = current;
-        if (call == null || !call.isOf(scope)) {
+        if (call == null || !call.isReusableFor(scope)) {
             call = new RedoCall(object(), referred(), this, scope, log);
             current = call;
         }
@@ -89,7 +89,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         JournaledMethod method = call.method();
         unsaved().collect(log, from);
         try {
-            lastCallChanged = write(0, method.label(), call.storedArguments(), true);
+            lastCallChanged = write(/* flags= */ 0, method.label(), call.storedArguments(), /* savesReferred= */ true);
         } catch (StoreException unwritten) {
             throw records.notMade(method, unwritten);
         } catch (VirtualMachineError exhausted) {
@@ -99,7 +99,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         if (lastCallChanged) {
             unsaved().pending().markFileStale();
         }
-        if (unsaved().calls().metForeign()) {
+        if (unsaved().calls().metForeign()) { // The call may have changed parts of other durable objects.
             OtherOwners.commitAfter(method, unsaved(), log, from);
         }
         calls++;
@@ -141,19 +141,19 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     public void flush() {
-        write(0, Commit.NONE, Commit.NONE, false);
+        write(/* flags= */ 0, Commit.NONE, Commit.NONE, /* savesReferred= */ false);
     }
 
     @Override
     public void save() {
-        write(0, Commit.NONE, Commit.NONE, true);
+        write(/* flags= */ 0, Commit.NONE, Commit.NONE, /* savesReferred= */ true);
     }
 
     /** Writes a record. Returns false if none was needed. */
     private boolean write(int flags, byte[] label, byte[] arguments, boolean savesReferred) {
         try {
             commit.encode();
-            if (label.length > 0) {
+            if (label.length > 0) { // Only the record of a call has a label.
                 commit.verify(Objects.requireNonNull(current).method());
             }
             if (flags == 0 && arguments.length == 0 && commit.isEmpty()) {
@@ -161,7 +161,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
                 return false;
             }
             if (savesReferred) {
-                referred().save(true);
+                referred().save(/* inOrder= */ true);
             }
             commit.append(flags, label, arguments);
         } catch (Throwable failure) {
@@ -213,6 +213,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         }
     }
 
+    /** Returns true if the object is in the journal already, or has journaled methods and a stored state. */
     @Override
     public boolean backsFiles() {
         ObjectContext object = object();
@@ -228,7 +229,8 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         if (head != records.last()
                 || (previous != null && previous.position() >= head)
                 || object().store().storage().isArchived()) {
-            write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, true);
+            // The flag forces a record even without changes, which gives the file a position of its own.
+            write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, /* savesReferred= */ true);
         }
         return records.last();
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * arguments. Thread-safe.
  */
 public final class ReferredObjects {
-    private final ObjectContext from;
+    private final ObjectContext referrer;
 
     /**
      * Maps the journal of each unsaved object to that object, keeping it reachable. Null when empty, so that checking
@@ -25,14 +25,14 @@ public final class ReferredObjects {
      */
     private volatile @Nullable Map<CallJournal, Object> unsaved;
 
-    ReferredObjects(ObjectContext from) {
-        this.from = from;
+    ReferredObjects(ObjectContext referrer) {
+        this.referrer = referrer;
     }
 
     /** Notes that a reference to a durable object is being encoded. */
     public void add(Object object) {
         if (JournalOwner.of(object) instanceof CommitTarget target
-                && target.calls().object() != from
+                && target.calls().object() != referrer
                 && target.calls().isOnlyConstructed()) {
             add(target.calls(), object);
         }
@@ -66,21 +66,21 @@ public final class ReferredObjects {
      */
     public void save(boolean inOrder) {
         if (unsaved != null) {
-            save(take(), inOrder ? from.store() : null);
+            save(take(), inOrder ? referrer.store() : null);
         }
     }
 
     private static void save(Map<CallJournal, Object> first, @Nullable StoreContext notAwaited) {
         Map<StoreContext, Long> positions = new HashMap<>();
-        Map<CallJournal, Object> inCalls = new LinkedHashMap<>();
-        Deque<Map.Entry<CallJournal, Object>> ahead = new ArrayDeque<>(first.entrySet());
-        for (var next = ahead.poll(); next != null; next = ahead.poll()) {
+        Map<CallJournal, Object> busy = new LinkedHashMap<>();
+        Deque<Map.Entry<CallJournal, Object>> queue = new ArrayDeque<>(first.entrySet());
+        for (var next = queue.poll(); next != null; next = queue.poll()) {
             CallJournal each = next.getKey();
             if (each.trySaveConstructed()) {
                 positions.merge(each.object().store(), each.object().log().last(), Math::max);
-                ahead.addAll(each.referred().take().entrySet());
+                queue.addAll(each.referred().take().entrySet());
             } else {
-                inCalls.put(each, next.getValue());
+                busy.put(each, next.getValue());
             }
         }
         positions.remove(notAwaited);
@@ -89,21 +89,21 @@ public final class ReferredObjects {
                 store.storage().awaitDurable(position);
             }
         });
-        if (!inCalls.isEmpty()) {
-            saveLater(inCalls);
+        if (!busy.isEmpty()) {
+            saveLater(busy);
         }
     }
 
     /**
      * Saves objects on which a call is running. They are saved before this thread's outermost call returns or, if this
-     * thread is in no call, as an outside write.
+     * thread is in no call, marked as changed for their next commit or checkpoint.
      */
-    private static void saveLater(Map<CallJournal, Object> inCalls) {
+    private static void saveLater(Map<CallJournal, Object> busy) {
         UndoLog log = UndoLog.current();
         if (log == null) {
-            inCalls.forEach((journal, object) -> journal.forCommit().written(object));
+            busy.forEach((journal, object) -> journal.forCommit().written(object));
         } else {
-            log.afterwards(() -> save(inCalls, null));
+            log.afterwards(() -> save(busy, /* notAwaited= */ null));
         }
     }
 }

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the two-phase commits ({@linkplain dev.reknit.runtime.durable units}) that a store shares with other stores
- * or databases. When the store is opened, this class asks the deciders for the outcome of each unit that the store has
- * only prepared. The store's own decisions stay in the journal for as long as other participants may ask for them.
- * Thread-safe.
+ * or databases. When the store is opened, this class resolves each unit that is <i>in doubt</i>: prepared here, without
+ * a recorded outcome. It asks the unit's <i>decider</i>, the store or database whose commit determines the outcome. The
+ * store's own decisions stay in the journal for as long as other participants may ask for them. Thread-safe.
  */
 public final class SharedUnits {
     private final String name;
@@ -43,7 +43,7 @@ public final class SharedUnits {
     }
 
     /**
-     * Resolves all units that are in doubt.
+     * Resolves all units that are in doubt, and lets databases forget the outcomes of those that have committed here.
      *
      * @param others opens a store by its name; returns null if it does not exist
      * @throws dev.reknit.runtime.store.StoreException if a decider cannot be asked; the unit stays in doubt
@@ -53,7 +53,7 @@ public final class SharedUnits {
         if (!index.inDoubt().isEmpty()) {
             settle(others, deciders);
         }
-        index.takeFinished().forEach((decides, units) -> forget(deciders, decides, units));
+        index.takeFinished().forEach((deciderName, units) -> forget(deciders, deciderName, units));
     }
 
     /** As {@link #settle(Function)}, without letting the deciders forget any outcome. */
@@ -63,11 +63,11 @@ public final class SharedUnits {
         }
     }
 
-    private static void forget(Deciders deciders, String decides, List<UUID> units) {
+    private static void forget(Deciders deciders, String deciderName, List<UUID> units) {
         try {
-            Decider outside = deciders.find(decides);
-            if (outside != null) {
-                outside.forget(units);
+            Decider database = deciders.find(deciderName);
+            if (database != null) {
+                database.forget(units);
             }
         } catch (StoreException notThere) {
             // The decider keeps the outcomes, which does no harm.
@@ -78,14 +78,14 @@ public final class SharedUnits {
         RecoveredMeters counted = new RecoveredMeters(Environment.current().metrics(), name);
         meters = counted;
         for (UnitRecord each : index.inDoubt()) {
-            String decides = each.stores().get(0);
-            Decider outside = deciders.find(decides);
-            boolean isKept = outside != null
-                    ? outside.isKept(each.id())
+            String deciderName = each.stores().get(0); // A prepare record names only its decider.
+            Decider database = deciders.find(deciderName);
+            boolean isCommitted = database != null
+                    ? database.isKept(each.id())
                     : decidingStore(each, others).index().units().isDecided(each.id());
-            append(each.as(isKept ? Kind.FINISHED : Kind.DROPPED), Durability.SYNC);
-            counted.settled(isKept);
-            Environment.current().publish(new AtomicEvent.Settled(name, each.method(), decides, isKept));
+            append(each.as(isCommitted ? Kind.FINISHED : Kind.DROPPED), Durability.SYNC);
+            counted.settled(isCommitted);
+            Environment.current().publish(new AtomicEvent.Settled(name, each.method(), deciderName, isCommitted));
         }
     }
 
@@ -94,15 +94,16 @@ public final class SharedUnits {
      * newly created store would wrongly imply a rollback.
      */
     private StoreContext decidingStore(UnitRecord unit, Function<String, @Nullable StoreContext> others) {
-        String decides = unit.stores().get(0);
-        boolean isCustom = decides.startsWith(Deciders.CUSTOM_PREFIX);
-        StoreContext found = isCustom ? null : others.apply(decides);
+        String deciderName = unit.stores().get(0);
+        boolean isCustom = deciderName.startsWith(Deciders.CUSTOM_PREFIX);
+        StoreContext found = isCustom ? null : others.apply(deciderName);
         if (found != null) {
             return found;
         }
         String reason = isCustom
-                ? "the " + decides + " has decided it, and cannot be asked. Look up the outcome there"
-                : decides + " has decided it, but no store of that name exists. Configure or bind that store first. If"
+                ? "the " + deciderName + " has decided it, and cannot be asked. Look up the outcome there"
+                : deciderName
+                        + " has decided it, but no store of that name exists. Configure or bind that store first. If"
                         + " it is lost, or was a custom participant, look up the outcome yourself";
         throw new StoreException(
                 "Store " + name + " cannot be opened, because transaction " + unit.id() + " of " + unit.method()
@@ -126,7 +127,7 @@ public final class SharedUnits {
         long last = 0;
         for (UnitIndex.Decided each : index.decidedBefore(before)) {
             UnitRecord record = each.record();
-            if (record.stores().stream().allMatch(other -> knows(others.apply(other), record))) {
+            if (record.stores().stream().allMatch(other -> hasDurableOutcome(others.apply(other), record))) {
                 index.forget(record.id());
             } else {
                 UnitRecord decision = record.withoutParts();
@@ -139,7 +140,7 @@ public final class SharedUnits {
         }
     }
 
-    private static boolean knows(@Nullable StoreContext other, UnitRecord record) {
+    private static boolean hasDurableOutcome(@Nullable StoreContext other, UnitRecord record) {
         return other != null
                 && other.index().units().isSettled(record.id(), other.storage().durable());
     }

@@ -36,13 +36,13 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final Commit commit;
 
     /** The last record of the unit; null if there is none. */
-    private @Nullable UnitRecord written;
+    private @Nullable UnitRecord lastRecord;
 
     /** The position of that record. */
     private long position;
 
     /** Whether this store's records are committed as part of the deciding transaction. */
-    private boolean isCarried;
+    private boolean isCommittedByDecider;
 
     StoreParticipant(StoreContext store) {
         this.store = store;
@@ -60,10 +60,10 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     /**
-     * Checks the restrictions on shared objects. If a process fails, the process that takes over its objects could not
-     * ask the other participants for the outcome.
+     * Rejects a two-phase commit for an object of a shared store. If a process fails, the process that takes over its
+     * objects could not ask the other participants for the outcome.
      */
-    private void checkNotShared(AtomicUnit unit) {
+    private void checkNotInSharedStore(AtomicUnit unit) {
         if (store.isOfOneObject()) {
             throw new RefusedCallException(unit + " was rolled back: it has changed " + store
                     + ", which was constructed with new in a shared store, together with other objects. Obtain all of"
@@ -72,12 +72,12 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     @Override
-    public void prepare(AtomicUnit unit, Participant decides) {
-        if (!(decides instanceof OuterTransaction)) {
-            checkNotShared(unit);
+    public void prepare(AtomicUnit unit, Participant decider) {
+        if (!(decider instanceof OuterTransaction)) {
+            checkNotInSharedStore(unit);
         }
-        boolean isCustom = !(decides instanceof OuterTransaction || decides instanceof LogParticipant);
-        write(unit, Kind.PREPARED, List.of((isCustom ? Deciders.CUSTOM_PREFIX : "") + decides.name()));
+        boolean isCustom = !(decider instanceof OuterTransaction || decider instanceof LogParticipant);
+        write(unit, Kind.PREPARED, List.of((isCustom ? Deciders.CUSTOM_PREFIX : "") + decider.name()));
     }
 
     @Override
@@ -92,7 +92,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     @Override
     public void commitsWithDecision() {
-        isCarried = true;
+        isCommittedByDecider = true;
     }
 
     @Override
@@ -102,20 +102,20 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     @Override
     public void awaitPrepared(AtomicUnit unit) {
-        if (isCarried) {
+        if (isCommittedByDecider) {
             return;
         }
         try {
             store.storage().awaitDurable(position);
-        } catch (StoreException unsafe) {
-            throw notMade(unit, unsafe);
+        } catch (StoreException notDurable) {
+            throw noEffectFailure(unit, notDurable);
         }
     }
 
     @Override
     public void decide(AtomicUnit unit, List<Participant> prepared) {
         if (!prepared.isEmpty()) {
-            checkNotShared(unit);
+            checkNotInSharedStore(unit);
         }
         List<String> others = new ArrayList<>(prepared.size());
         prepared.forEach(each -> others.add(each.name()));
@@ -135,16 +135,22 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         try {
             store.storage().checkAvailable();
             commit.verify(unit);
-            objects.forEach(each -> each.calls().referred().save(true));
+            objects.forEach(each -> each.calls().referred().save(/* inOrder= */ true));
             if (stores.isEmpty() && !removesAny()) {
-                position = commit.append(0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
+                position = commit.append(/* recordFlags= */ 0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
             } else {
-                List<UnitRecord.Part> parts = commit.spill();
+                List<UnitRecord.Part> parts = commit.spill(); // Appends the changes as separate records.
                 append(new UnitRecord(
-                        kind, unit.id(), System.currentTimeMillis(), unit.toString(), stores, parts, removed()));
+                        kind,
+                        unit.id(),
+                        System.currentTimeMillis(),
+                        unit.toString(),
+                        stores,
+                        parts,
+                        removedObjectIds()));
             }
         } catch (StoreException unwritten) {
-            throw notMade(unit, unwritten);
+            throw noEffectFailure(unit, unwritten);
         }
     }
 
@@ -157,7 +163,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
      */
     private static void checkSharedParts(AtomicUnit unit, CallJournal journal) {
         CommitView own = journal.forCommit();
-        if (!own.table().hasForeign()) {
+        if (!own.table().hasForeign()) { // No part was taken over from another object.
             return;
         }
         Map<CommitView, List<Object>> inBoth = new LinkedHashMap<>();
@@ -184,7 +190,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         return false;
     }
 
-    private List<Long> removed() {
+    private List<Long> removedObjectIds() {
         return objects.stream()
                 .map(each -> each.calls().object())
                 .filter(ObjectContext::isRemovedInUnit)
@@ -194,11 +200,11 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     private void append(UnitRecord record) {
         position = store.storage().append(RecordType.UNIT, record::write, Durability.ASYNC);
-        written = record;
+        lastRecord = record;
         store.index().unit(position, record);
     }
 
-    private static StoreException notMade(AtomicUnit unit, StoreException why) {
+    private static StoreException noEffectFailure(AtomicUnit unit, StoreException why) {
         return ObjectLog.withContext(unit + " had no effect, since it cannot be written to the journal: ", why);
     }
 
@@ -211,8 +217,9 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     public void awaitDecision(AtomicUnit unit) {
         try {
             store.storage().awaitDurable(position);
-        } catch (StoreException unsafe) {
-            throw ObjectLog.withContext(unit + " was executed, but it is not known whether it is durable: ", unsafe);
+        } catch (StoreException notDurable) {
+            throw ObjectLog.withContext(
+                    unit + " was executed, but it is not known whether it is durable: ", notDurable);
         }
     }
 
@@ -224,18 +231,18 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     @Override
     public boolean isSettled() {
-        return written != null
-                && written.kind() == Kind.FINISHED
+        return lastRecord != null
+                && lastRecord.kind() == Kind.FINISHED
                 && position <= store.storage().durable();
     }
 
     /**
      * Appends the outcome of the unit. Without this record, the deciding store is asked when this store is opened. The
-     * outcome remains valid even if a lock has been lost since.
+     * outcome remains valid even if the lease of a {@code @Locked} method has been lost since.
      */
     void appendOutcome(Kind kind) {
-        if (written != null) {
-            UnitRecord outcome = written.as(kind);
+        if (lastRecord != null) {
+            UnitRecord outcome = lastRecord.as(kind);
             try {
                 Lease.without(() -> append(outcome));
             } catch (StoreException ended) {
@@ -247,11 +254,12 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     @Override
     public void takeBack(AtomicUnit unit) {
         commit.abandon();
-        if (written != null && written.kind() == Kind.PREPARED) {
+        if (lastRecord != null && lastRecord.kind() == Kind.PREPARED) {
             appendOutcome(Kind.DROPPED);
         }
     }
 
+    /** Closes the objects, because the outcome of the unit stays unknown until a restart. */
     @Override
     public void doubt(AtomicUnit unit) {
         for (CommitTarget each : objects) {
@@ -264,8 +272,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     @Override
-    public boolean resolveLater(AtomicUnit unit, Participant decides, List<Participant> prepared) {
-        return InDoubtUnit.suspend(unit, decides, prepared);
+    public boolean resolveLater(AtomicUnit unit, Participant decider, List<Participant> prepared) {
+        return InDoubtUnit.suspend(unit, decider, prepared);
     }
 
     List<CommitTarget> objects() {

@@ -12,25 +12,27 @@ import dev.reknit.runtime.state.CheckpointGate;
  */
 public final class SurroundingTransactions implements Runnable {
     private final ObjectContext object;
-    private final Deciders deciders;
+    private final Deciders dataSources;
 
     public SurroundingTransactions(ObjectContext object) {
         this.object = object;
-        this.deciders = Deciders.of(object.store().environment());
+        this.dataSources = Deciders.of(object.store().environment());
     }
 
     /** Makes a call join the transaction of this thread, if there is one. */
     public void join(CheckpointGate method) {
-        if (deciders.size() > 0) {
+        if (dataSources.size() > 0) {
             TransactionUnit.join(method);
         } else {
             report(StoreCode.JOIN_WITHOUT_DATA_SOURCE, method.site());
         }
     }
 
-    /** Notes that a call has changed the object without joining, so that a rollback will not undo the change. */
+    /**
+     * Notes that a call has changed the object without joining, so that a rollback of the database calls {@link #run}.
+     */
     public void changedAlone() {
-        deciders.onRollback(this);
+        dataSources.onRollback(this);
     }
 
     /** Reports a rollback that has left a change behind. */
@@ -39,8 +41,12 @@ public final class SurroundingTransactions implements Runnable {
         report(StoreCode.CHANGE_SURVIVED_ROLLBACK, object);
     }
 
-    private void report(StoreCode code, Object subject) {
+    private void report(StoreCode code, Object culprit) {
         object.store()
-                .reportOnce(code, code, subject, "reknit.store." + object.type().store() + ".joinTransactions");
+                .reportOnce(
+                        /* subject= */ code,
+                        code,
+                        culprit,
+                        "reknit.store." + object.type().store() + ".joinTransactions");
     }
 }

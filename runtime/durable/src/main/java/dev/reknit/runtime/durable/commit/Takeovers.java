@@ -20,8 +20,8 @@ public final class Takeovers {
     private Takeovers() {}
 
     /**
-     * Passes each part that was taken over to a consumer, with each other state that may contain it. Omits immutable
-     * parts, whose copies cannot come to differ.
+     * Passes to a consumer each part that a state has taken over since the last call, once for every other state that
+     * may still contain it. Omits immutable parts, whose copies cannot come to differ.
      */
     static void forEach(CommitView state, BiConsumer<Object, CommitView> to) {
         assert state.object().isLocked();
@@ -58,7 +58,7 @@ public final class Takeovers {
     private static void reportLater(Object part, CommitView own, CommitView other) {
         ObjectContext taker = own.object();
         ObjectContext giver = other.object();
-        if (JournalOwner.of(part) == null
+        if (JournalOwner.of(part) == null // The part is not a durable object itself.
                 && giver.isReady()
                 && taker.store()
                         .isFirst(List.of(taker.type().type(), giver.type().type(), part.getClass()))) {

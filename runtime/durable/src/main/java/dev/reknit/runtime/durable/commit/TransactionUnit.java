@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes calls on durable objects commit or roll back with a database transaction that began before them. It opens one
  * {@linkplain dev.reknit.runtime.durable scope} of the undo log around all calls that join the transaction. So the
- * objects that they change stay locked, and can be rolled back, until the transaction ends. Not thread-safe.
+ * objects that they change stay locked, and can be rolled back, until the transaction ends. The static {@link #end} and
+ * {@link #holdLeases} also serve units outside of such transactions. Not thread-safe.
  */
 public final class TransactionUnit implements PendingUnit {
     /** Holds the leases of {@code @Locked} methods until the surrounding atomic unit ends. */
@@ -64,7 +65,7 @@ public final class TransactionUnit implements PendingUnit {
         return transaction == null ? null : begin(transaction, gate, meters);
     }
 
-    /** As the other {@code begin}, for a method that is not atomic. The first atomic call sets the lock timeout. */
+    /** Begins a unit for a method that is not atomic, if this thread is in a transaction. */
     public static void join(CheckpointGate gate) {
         Environment environment = Environment.current();
         OuterTransaction transaction = Deciders.of(environment).surrounding(gate.site());
@@ -73,15 +74,16 @@ public final class TransactionUnit implements PendingUnit {
             AtomicMeters meters = AtomicCalls.of(environment, gate.site()).meters();
             AtomicUnit unit = begin(transaction, gate.forTransaction(), meters);
             if (unit != null) {
-                unit.delegateLimit();
+                unit.delegateLimit(); // The first atomic call sets the lock timeout.
             }
         }
     }
 
     private static @Nullable AtomicUnit begin(OuterTransaction transaction, CheckpointGate gate, AtomicMeters meters) {
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
+        // Reserves the database connections before the scope opens.
         Scope scope = PoolOrder.open(gate.site(), PoolOrder.Call.OTHER, () -> gate.open(null, null, unit));
-        if (scope.log() == null) {
+        if (scope.log() == null) { // The call runs unguarded.
             return null;
         }
         unit.decidedBy(transaction);
@@ -114,7 +116,7 @@ public final class TransactionUnit implements PendingUnit {
     public static void end(AtomicUnit unit, AtomicMeters meters, Runnable commit) {
         Environment environment = Environment.current();
         boolean publishes = environment.wants(AtomicEvent.Committed.class);
-        long returned = publishes ? environment.clock().nanoTime() : 0;
+        long startNanos = publishes ? environment.clock().nanoTime() : 0;
         try {
             commit.run();
         } catch (Throwable failure) {
@@ -131,9 +133,9 @@ public final class TransactionUnit implements PendingUnit {
             meters.inDoubt();
             throw unknown;
         }
-        unit.counted();
-        if (!unit.changed().isEmpty()) {
-            long took = environment.clock().nanoTime() - returned;
+        unit.counted(); // Adds the outcome to the meters.
+        if (!unit.changed().isEmpty()) { // The changed objects are named only if a listener wants the event.
+            long took = environment.clock().nanoTime() - startNanos;
             environment.publish(new AtomicEvent.Committed(unit.site(), unit.changed(), unit.size(), took));
         }
     }

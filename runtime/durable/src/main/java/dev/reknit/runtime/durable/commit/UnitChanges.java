@@ -43,7 +43,7 @@ public final class UnitChanges implements ChangedObjects {
     private final Set<CallJournal> changed = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
     /** Whether an object was changed that is not durable itself. */
-    private boolean anyPart;
+    private boolean mayHaveChangedPart;
 
     private UnitChanges(AtomicUnit unit) {
         this.unit = unit;
@@ -53,7 +53,8 @@ public final class UnitChanges implements ChangedObjects {
                 targets.add(target);
                 locked.add(target.calls());
                 byKeeper.put(state.table().keeper(), target.calls());
-                anyPart |= state.parts().takeAssumedOutside();
+                // The undo log may have skipped an object that has become a part since.
+                mayHaveChangedPart |= state.parts().takeAssumedOutside();
             }
         });
     }
@@ -64,9 +65,9 @@ public final class UnitChanges implements ChangedObjects {
      * @throws IllegalStateException if one of the objects is not saved
      */
     public static void join(AtomicUnit unit, UndoLog log) {
-        List<Object> apart = StateParts.isAnyOwned() ? OtherOwners.lock(unit, log) : List.of();
+        List<Object> savedSeparately = StateParts.isAnyOwned() ? OtherOwners.lock(unit, log) : List.of();
         UnitChanges found = new UnitChanges(unit);
-        UnlockedParts.check(unit, log, found.locked, apart);
+        UnlockedParts.check(unit, log, found.locked, savedSeparately);
         log.changedSince(0, found);
         found.addUntracked();
         found.addAudited();
@@ -77,7 +78,7 @@ public final class UnitChanges implements ChangedObjects {
                 found.enlistChanged(each);
             }
         }
-        if (found.anyPart) {
+        if (found.mayHaveChangedPart) {
             found.enlistWithUnsavedParts();
         }
         if (Verification.isOn()) {
@@ -163,8 +164,8 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * Adds the objects that are always audited. The undo log misses reflective writes, but the audit of the commit
-     * finds them.
+     * Adds the objects that may be written by reflection. The undo log misses such writes, but the commit finds them by
+     * comparing all parts (an audit).
      */
     private void addAudited() {
         for (CallJournal each : locked) {
@@ -233,7 +234,7 @@ public final class UnitChanges implements ChangedObjects {
 
     @Override
     public void copied(Object object) {
-        if (isFixedAndForeign(object)) {
+        if (isImmutableAndForeign(object)) {
             return;
         }
         report(object, each -> each.mayHaveChanged(object), each -> each.calls().changed(object));
@@ -243,7 +244,7 @@ public final class UnitChanges implements ChangedObjects {
      * Returns whether an object is an immutable part that has no single, locked owner. A call copies such a part only
      * to reach the objects behind it, which are reported separately.
      */
-    private boolean isFixedAndForeign(Object object) {
+    private boolean isImmutableAndForeign(Object object) {
         Keeper keeper = Keeper.of(object);
         return keeper != null
                 && (!byKeeper.containsKey(keeper) || !Keeper.sharing(object).isEmpty())
@@ -258,7 +259,7 @@ public final class UnitChanges implements ChangedObjects {
 
     @Override
     public void touchedUnknown() {
-        anyPart = true;
+        mayHaveChangedPart = true;
     }
 
     /**
@@ -266,7 +267,7 @@ public final class UnitChanges implements ChangedObjects {
      * to every locked state that may contain it.
      */
     private void report(Object object, Predicate<CommitView> mayHave, Consumer<CommitView> to) {
-        anyPart |= !InstanceLock.isDurable(object);
+        mayHaveChangedPart |= !InstanceLock.isDurable(object);
         Keeper keeper = Keeper.of(object);
         if (keeper != null) {
             CallJournal owner = byKeeper.get(keeper);
@@ -282,7 +283,7 @@ public final class UnitChanges implements ChangedObjects {
             Keeper.written((Marked) object);
         }
         for (CallJournal each : locked) {
-            if (object instanceof Undo || mayHave.test(each.forCommit())) {
+            if (object instanceof Undo || mayHave.test(each.forCommit())) { // An Undo stands for an unknown object.
                 report(each, to);
             }
         }
@@ -324,6 +325,7 @@ public final class UnitChanges implements ChangedObjects {
         return only;
     }
 
+    /** Counts a durable object as changed, and lets {@code to} add the changed parts, if any are known. */
     private void report(CallJournal journal, Consumer<CommitView> to) {
         if (changed.add(journal)) {
             journal.forCommit().pending().changedInUnit();

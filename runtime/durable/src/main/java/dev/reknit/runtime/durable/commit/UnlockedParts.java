@@ -23,46 +23,46 @@ import org.jspecify.annotations.Nullable;
 final class UnlockedParts {
     private final UndoLog log;
 
-    /** Created on demand, like {@code reader}, because most units need neither field. */
+    /** Created on demand, like {@code readOnlyTable}, because most units need neither field. */
     private @Nullable Set<Object> changed;
 
-    private @Nullable ObjectTable reader;
+    private @Nullable ObjectTable readOnlyTable;
 
     private UnlockedParts(UndoLog log) {
         this.log = log;
     }
 
     /**
-     * Checks the {@linkplain WatchList watched parts} that this thread holds.
+     * Checks the untracked parts that this thread has obtained or passed, according to the {@link WatchList}.
      *
-     * @param apart the parts that their owners save by themselves
+     * @param savedSeparately the parts that their owners save by themselves
      * @throws dev.reknit.RefusedCallException if the unit has changed one without the lock
      */
-    static void check(AtomicUnit unit, UndoLog log, List<CallJournal> locked, List<Object> apart) {
+    static void check(AtomicUnit unit, UndoLog log, List<CallJournal> locked, List<Object> savedSeparately) {
         if (!WatchList.isAnyHeldByThread()) {
             return;
         }
         UnlockedParts found = new UnlockedParts(log);
-        apart.forEach(each -> found.changed().remove(each));
-        WatchList.drainHeldByThread((taken, keeper) -> {
-            CommitView from = CommitView.of(keeper);
-            if (from != null && locked.stream().noneMatch(each -> each.object() == from.object())) {
-                found.changedWithin(taken).forEach(each -> refuseIfPart(unit, each, from, locked));
+        savedSeparately.forEach(each -> found.changed().remove(each));
+        WatchList.drainHeldByThread((handedOut, keeper) -> {
+            CommitView unlocked = CommitView.of(keeper);
+            if (unlocked != null && locked.stream().noneMatch(each -> each.object() == unlocked.object())) {
+                found.changedWithin(handedOut).forEach(each -> refuseIfPart(unit, each, unlocked, locked));
             }
         });
     }
 
-    private List<Object> changedWithin(Object taken) {
+    private List<Object> changedWithin(Object handedOut) {
         if (changed().isEmpty()) {
             return List.of();
         }
-        ObjectTable known = reader;
+        ObjectTable known = readOnlyTable;
         if (known == null) {
             known = ObjectTable.lookingOn();
-            reader = known;
+            readOnlyTable = known;
         }
         List<Object> parts = new ArrayList<>();
-        WatchList.forEachWithin(taken, known, parts::add);
+        WatchList.forEachWithin(handedOut, known, parts::add);
         parts.retainAll(changed());
         return parts;
     }
@@ -71,26 +71,27 @@ final class UnlockedParts {
      * Rejects the unit if a changed part still belongs to the unlocked object. Searches the object's state, since the
      * part may have left that state after it was handed out.
      */
-    private static void refuseIfPart(AtomicUnit unit, Object part, CommitView from, List<CallJournal> locked) {
+    private static void refuseIfPart(AtomicUnit unit, Object part, CommitView unlocked, List<CallJournal> locked) {
         // A locked state lacks a part that the unit has dropped, and has no number yet for one that it has added.
-        boolean hasOwner = locked.stream()
+        boolean hasLockedOwner = locked.stream()
                 .map(CallJournal::forCommit)
-                .anyMatch(each -> (!from.isClosed() && each.table().isKnown(part)) || each.has(part));
-        if (isIn(from, part, unit, hasOwner)) {
-            throw UnitChanges.notLocked(unit, part, from.object());
+                .anyMatch(each -> (!unlocked.isClosed() && each.table().isKnown(part)) || each.has(part));
+        if (isIn(unlocked, part, unit, hasLockedOwner)) {
+            throw UnitChanges.notLocked(unit, part, unlocked.object());
         }
     }
 
     /**
-     * Returns whether a changed part is in the state of an object that a unit has not locked.
+     * Returns whether a changed part is in the state of an object that a unit has not locked. Without a locked owner,
+     * the unit locks that object now.
      *
-     * @param hasOwner whether a locked object contains or owns the part, and so commits the change. The unlocked object
-     *     has then most likely given the part away, and waiting for its lock could deadlock a correct program. While a
-     *     call runs on the unlocked object, it is assumed not to contain the part; if it does, it saves the change by
-     *     itself, as after a journaled call
+     * @param hasLockedOwner whether a locked object contains or owns the part, and so commits the change. The unlocked
+     *     object has then most likely given the part away, and waiting for its lock could deadlock a correct program.
+     *     While a call runs on the unlocked object, it is assumed not to contain the part; if it does, it saves the
+     *     change by itself, as after a journaled call
      */
-    static boolean isIn(CommitView state, Object part, AtomicUnit unit, boolean hasOwner) {
-        if (hasOwner) {
+    static boolean isIn(CommitView state, Object part, AtomicUnit unit, boolean hasLockedOwner) {
+        if (hasLockedOwner) {
             return !state.isClosed() && isInIdle(state, part, unit);
         }
         Object self = state.object().object();
@@ -101,7 +102,7 @@ final class UnlockedParts {
     }
 
     /**
-     * Returns whether an object's state has a part, if its lock can be borrowed; otherwise false. Waits for the store's
+     * Returns whether an object's state has a part, if no call holds its lock; otherwise false. Waits for the store's
      * background work, such as a checkpoint, but never for a call.
      */
     private static boolean isInIdle(CommitView state, Object part, AtomicUnit unit) {
@@ -116,6 +117,7 @@ final class UnlockedParts {
         }
     }
 
+    /** Returns the untracked objects that the unit has changed. */
     private Set<Object> changed() {
         Set<Object> known = changed;
         if (known == null) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * thread exits when it is idle.
  */
 public final class CheckpointWriter {
-    private static final long LOOK_MILLIS = 250;
+    private static final long DEADLOCK_CHECK_MILLIS = 250;
 
     private final Executor executor;
     private volatile @Nullable Thread thread;
@@ -137,10 +137,11 @@ public final class CheckpointWriter {
 
     private void awaitEnd(CompletableFuture<?> task) {
         boolean interrupted = false;
+        // Registers the wait, so that check() can detect a deadlock, and throw with the given advice.
         try (Waiter waiter = Waiter.begin(() -> task.isDone() ? null : thread, () -> "waits for a store")) {
             while (!task.isDone()) {
                 try {
-                    var unused = task.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                    var unused = task.get(DEADLOCK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException late) {
                     waiter.check("call Checkpoints after you have released that lock, or use Checkpoints.request");
                 } catch (InterruptedException e) {

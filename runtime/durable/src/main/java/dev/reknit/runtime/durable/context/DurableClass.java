@@ -82,28 +82,28 @@ public record DurableClass(
     public static DurableClass of(
             MethodHandles.Lookup lookup, String classes, UnaryOperator<JournaledMethods> withBuiltIn) {
         Class<?> type = lookup.lookupClass();
-        Checkpointed said = type.getAnnotation(Checkpointed.class);
-        if (said == null) {
+        Checkpointed annotation = type.getAnnotation(Checkpointed.class);
+        if (annotation == null) {
             throw new IllegalStateException(type.getName() + " is not annotated with @Checkpointed");
         }
-        check(type, "every", said.every(), 0);
-        check(type, "interval", said.interval(), Checkpointed.AUTO);
-        check(type, "keep", said.keep(), 1);
+        check(type, "every", annotation.every(), 0);
+        check(type, "interval", annotation.interval(), Checkpointed.AUTO);
+        check(type, "keep", annotation.keep(), 1);
         FormerNames former = type.getAnnotation(FormerNames.class);
 
         JournaledMethods methods = JournaledMethods.of(lookup);
         return new DurableClass(
                 type,
-                said.name().isEmpty() ? type.getName() : said.name(),
+                annotation.name().isEmpty() ? type.getName() : annotation.name(),
                 former == null ? List.of() : List.of(former.value()),
-                said.store(),
-                said.every(),
-                said.interval() == Checkpointed.AUTO
+                annotation.store(),
+                annotation.every(),
+                annotation.interval() == Checkpointed.AUTO
                         ? Checkpointed.AUTO
-                        : nanos(said.intervalUnit().getDuration(), said.interval()),
-                said.keep(),
-                said.recover(),
-                said.onDivergence(),
+                        : nanos(annotation.intervalUnit().getDuration(), annotation.interval()),
+                annotation.keep(),
+                annotation.recover(),
+                annotation.onDivergence(),
                 names(type, classes),
                 hasMarker(type, REFLECTS),
                 hasMarker(type, EFFECTS),
@@ -127,7 +127,7 @@ public record DurableClass(
     private static long nanos(Duration unit, long count) {
         try {
             return unit.multipliedBy(count).toNanos();
-        } catch (ArithmeticException ages) {
+        } catch (ArithmeticException overflow) {
             return Long.MAX_VALUE;
         }
     }
@@ -141,7 +141,7 @@ public record DurableClass(
 
     private static @Nullable MethodHandle key(MethodHandles.Lookup lookup) {
         Field field = SaveableSerializer.keyField(lookup.lookupClass());
-        return field == null ? null : reader(field, lookup);
+        return field == null ? null : keyGetter(field, lookup);
     }
 
     /** Returns the type of a class's key, or null if it has none. */
@@ -150,8 +150,8 @@ public record DurableClass(
         return field == null ? null : field.getType();
     }
 
-    private static MethodHandle reader(Field field, MethodHandles.Lookup lookup) {
-        if (!Modifier.isFinal(field.getModifiers()) || Modifier.isStatic(field.getModifiers()) || !isKey(field)) {
+    private static MethodHandle keyGetter(Field field, MethodHandles.Lookup lookup) {
+        if (!Modifier.isFinal(field.getModifiers()) || Modifier.isStatic(field.getModifiers()) || !hasKeyType(field)) {
             throw new IllegalStateException("@Key on " + field + "; allowed: a final field of type String, UUID, of an"
                     + " enum, or a whole number");
         }
@@ -168,7 +168,7 @@ public record DurableClass(
         }
     }
 
-    private static boolean isKey(Field field) {
+    private static boolean hasKeyType(Field field) {
         Class<?> type = field.getType();
         return type == String.class
                 || type == UUID.class
@@ -181,12 +181,12 @@ public record DurableClass(
                 || type == Character.class;
     }
 
-    /** Reknit's own objects, such as those of workflows, decide for themselves which calls are atomic. */
+    /** Returns whether the class is Reknit's own, as for workflows. Such a class decides which calls are atomic. */
     public boolean isOfRuntime() {
         return StoreChoice.class.isAssignableFrom(type);
     }
 
-    /** Returns whether all calls and removals of its objects join the surrounding transaction. Its store is open. */
+    /** Returns whether calls and removals of its objects join the surrounding transaction. The store must be open. */
     public boolean joinsTransactions(Environment environment) {
         return !isOfRuntime() && Stores.of(environment).joinsTransactions(store);
     }

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the runs of the application that ended without a clean shutdown. The count is read from the journal, or from
+ * Counts the runs of the application that ended without a clean shutdown, and records the start and end of this run.
+ * The automatic checkpoint interval depends on the rate of these failures. The count is read from the journal, or from
  * checkpoints if the journal has been pruned. Thread-safe once the store is open.
  */
 public final class FailureHistory implements RecordReader {
@@ -19,10 +20,10 @@ public final class FailureHistory implements RecordReader {
     private static final double ASSUMED_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private long failures;
-    private long millisBefore;
-    private boolean running;
+    private long earlierRunsMillis;
+    private boolean lastRunUnfinished;
 
-    /** The journal position up to which {@link #running} is known. */
+    /** The journal position up to which {@link #lastRunUnfinished} is known. */
     private long knownAt;
 
     private final Clock clock;
@@ -36,8 +37,8 @@ public final class FailureHistory implements RecordReader {
     @Override
     public void read(long position, int type, ByteBuffer data) {
         if (type == RecordType.RUN && JournalRecord.read(position, type, data) instanceof JournalRecord.Run run) {
-            note(position, run.isStart());
-            take(run.failures(), run.runMillis());
+            noteRunning(position, run.isStart());
+            raiseTotals(run.failures(), run.runMillis());
         }
     }
 
@@ -46,46 +47,46 @@ public final class FailureHistory implements RecordReader {
      * been pruned.
      */
     public void take(CheckpointHeader header, long position) {
-        note(position, !header.clean());
-        take(header.failures(), header.runMillis());
+        noteRunning(position, !header.clean());
+        raiseTotals(header.failures(), header.runMillis());
     }
 
-    private void note(long position, boolean goesOn) {
+    private void noteRunning(long position, boolean isRunning) {
         if (position >= knownAt) {
             knownAt = position;
-            running = goesOn;
+            lastRunUnfinished = isRunning;
         }
     }
 
-    private void take(long knownFailures, long knownMillis) {
+    private void raiseTotals(long knownFailures, long knownMillis) {
         failures = Math.max(failures, knownFailures);
-        millisBefore = Math.max(millisBefore, knownMillis);
+        earlierRunsMillis = Math.max(earlierRunsMillis, knownMillis);
     }
 
     /** Records the start of this run. */
     public void begin(Store store) {
-        if (running) {
+        if (lastRunUnfinished) {
             failures++;
         }
         startNanos = clock.nanoTime();
-        append(store, true, Durability.SYNC);
+        append(store, /* isRunning= */ true, Durability.SYNC);
     }
 
-    /** Records again that this run is in progress, because the log is about to be pruned. */
+    /** Records again that this run is in progress, because the journal is about to be pruned. */
     public void carry(Store store) {
-        append(store, true, Durability.SYNC);
+        append(store, /* isRunning= */ true, Durability.SYNC);
     }
 
     /** Records the clean shutdown of this run. */
     public void end(Store store, Durability durability) {
-        append(store, false, durability);
+        append(store, /* isRunning= */ false, durability);
     }
 
-    private void append(Store store, boolean goesOn, Durability durability) {
+    private void append(Store store, boolean isRunning, Durability durability) {
         long unused = store.append(
                 RecordType.RUN,
                 to -> {
-                    to.put((byte) (goesOn ? 1 : 0));
+                    to.put((byte) (isRunning ? 1 : 0));
                     to.putLong(failures);
                     to.putLong(millis());
                 },
@@ -98,7 +99,7 @@ public final class FailureHistory implements RecordReader {
 
     /** Returns the total duration of all runs, including this one so far. */
     public long millis() {
-        return millisBefore + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos);
+        return earlierRunsMillis + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos);
     }
 
     /** Returns the mean time between failures, in nanoseconds. */

@@ -5,7 +5,7 @@ import java.lang.reflect.Constructor;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the constructor with which the runtime creates a durable object from its key alone. */
+/** Finds the constructor with which the runtime creates a durable object from its key alone, and parses keys. */
 public final class KeyConstructors {
     /** The clause for messages about a class that has no such constructor. */
     public static final String MISSING = "has no constructor that takes its @Key and nothing else";
@@ -15,7 +15,7 @@ public final class KeyConstructors {
     /** Returns the constructor that takes only the key; null if there is no accessible one. */
     public static @Nullable Constructor<?> of(Class<?> type) {
         Class<?> key = DurableClass.keyType(type);
-        OpenPackages.share(type);
+        OpenPackages.share(type); // A package that is open to one of Reknit's modules is opened to all of them.
         try {
             Constructor<?> constructor = key == null ? type.getDeclaredConstructor() : type.getDeclaredConstructor(key);
             constructor.setAccessible(true);

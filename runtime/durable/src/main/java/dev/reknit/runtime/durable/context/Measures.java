@@ -26,13 +26,14 @@ public final class Measures {
         this.meters = meters;
     }
 
+    /** Counts a change that the journal may lack. */
     public void changed() {
         changes.incrementAndGet();
     }
 
     /**
-     * Counts a change that is completely in the journal, so that the object need not be pinned. The caller holds the
-     * lock.
+     * Counts a change that is completely in the journal, so that the object need not be kept reachable for it. The
+     * caller holds the lock.
      */
     public void logged() {
         logged.setRelease(logged.getPlain() + 1);

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * An object of a {@linkplain dev.reknit.runtime.durable shared store} that no process owns: each may hold a copy, and
  * call it. A call locks its row in the database, and catches up if another process has changed it. Getters take no
- * lock: they compare the version. Thread-safe.
+ * lock: they compare the copy's version with the row's. As a {@link Residence}, it extends the object's lock to those
+ * processes. Thread-safe.
  */
 public interface MovableObject extends Residence {
+    /** Locks the row, takes the object's lock by running {@code lock}, and brings the state up to date. */
     @Override
     void enter(long limitNanos, Runnable lock);
 

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       never replaces the stored one.
  *   <li>A store has at most one {@code READY} object that {@linkplain #holdsIdentity holds} an identity.
  *   <li>Records are appended with the object's lock held, and awaited after the outermost call has released it.
- *   <li>Older checkpoints are pruned only for one that was taken while the object was {@linkplain #isSettled settled}.
+ *   <li>A checkpoint replaces older ones only if the object was <i>settled</i> when it was taken: no enclosing call on
+ *       another object could still roll back its changes.
  * </ul>
  *
  * <p>Any thread may read it. Changes need the object's lock, unless a method says otherwise.
@@ -53,13 +54,13 @@ public final class ObjectContext {
     private volatile List<ObjectExtension> extensions = List.of();
     private volatile ObjectState state = ObjectState.WAITING;
     /** Why the object is closed or in doubt. */
-    private volatile String ending = "";
+    private volatile String notReadyReason = "";
 
     private volatile boolean holdsIdentity;
     private volatile boolean removedInUnit;
     private volatile boolean provisional;
     private volatile boolean obtainedByKey;
-    /** Whether one of the unsettled calls has no compensation. */
+    /** Whether one of the unsettled calls has no <i>compensation</i>, which would journal its rollback. */
     private boolean uncompensated;
 
     /**
@@ -193,7 +194,7 @@ public final class ObjectContext {
 
     /** Returns why the object is not ready, as a clause for messages. */
     public String ending() {
-        return state == ObjectState.WAITING ? NOT_RECOVERED : state == ObjectState.FAILED ? FAILED : ending;
+        return state == ObjectState.WAITING ? NOT_RECOVERED : state == ObjectState.FAILED ? FAILED : notReadyReason;
     }
 
     /** Rejects journaled calls until the object is recovered. */
@@ -218,7 +219,7 @@ public final class ObjectContext {
     public synchronized void setInDoubt(@Nullable String why) {
         if (state == (why == null ? ObjectState.IN_DOUBT : ObjectState.READY)) {
             state = why == null ? ObjectState.READY : ObjectState.IN_DOUBT;
-            ending = why == null ? "" : why;
+            notReadyReason = why == null ? "" : why;
             fence(why);
         }
     }
@@ -240,7 +241,7 @@ public final class ObjectContext {
 
     /** Stops saving the object; {@code why} is a clause for messages. Needs no lock. */
     public void close(String why) {
-        ending = why;
+        notReadyReason = why;
         moveTo(ObjectState.CLOSED);
         onClose.run();
         journal.close(why);
@@ -319,7 +320,7 @@ public final class ObjectContext {
         provisional = true;
     }
 
-    /** Returns whether the object is a {@link MovableObject}. */
+    /** Returns whether the object is a {@link MovableObject}, of which other processes may hold copies. */
     public boolean isMovable() {
         return lock.residence() != null;
     }
@@ -346,7 +347,7 @@ public final class ObjectContext {
         return null;
     }
 
-    /** As {@link ObjectExtension#reloads}. */
+    /** Returns whether the next call reloads the object although this context is closed. */
     public boolean reloads() {
         return extensions.stream().anyMatch(ObjectExtension::reloads);
     }

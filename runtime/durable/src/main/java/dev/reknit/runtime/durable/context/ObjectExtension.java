@@ -13,7 +13,7 @@ public interface ObjectExtension {
     /**
      * Called before the object is filled with the state at a position of the journal.
      *
-     * @param base the position of the newest checkpoint file or whole record that the state builds on
+     * @param base the position of the newest checkpoint file or whole-state record that the state builds on
      */
     default void recovering(GraphDecoding state, long base, long position) {}
 

@@ -36,14 +36,14 @@ public final class StoreContext {
      * Whether the JVM is exiting. True from the start for a store that is opened during the exit, since no shutdown
      * hook would save its objects later.
      */
-    private volatile boolean ending = ExitHook.isExiting();
+    private volatile boolean exiting = ExitHook.isExiting();
 
     private volatile boolean closed;
 
     /**
      * The meters and one-time reports of a configured store. All objects of a shared store use the same instance.
      *
-     * @param subjects the subjects that were reported
+     * @param subjects the keys of the one-time reports that were made
      * @param reflected see {@link StoreContext#reflected}
      */
     public record Monitoring(StoreMeters meters, Set<Object> subjects, Map<Class<?>, String> reflected) {
@@ -101,7 +101,7 @@ public final class StoreContext {
         return failureHistory;
     }
 
-    /** Returns whether this is the store of one object, which another process may take over. */
+    /** Returns whether this context serves one object of a shared store, where each object has its own journal. */
     public boolean isOfOneObject() {
         return ofOneObject;
     }
@@ -120,11 +120,11 @@ public final class StoreContext {
 
     /** Returns whether the JVM is exiting, so that every change has to be saved at once. */
     public boolean isEnding() {
-        return ending;
+        return exiting;
     }
 
     public void markEnding() {
-        ending = true;
+        exiting = true;
     }
 
     public boolean isClosed() {
@@ -199,7 +199,7 @@ public final class StoreContext {
                 .orElse(null);
     }
 
-    /** As {@link StoreExtension#boundsJournal}. */
+    /** Returns whether small objects may stay in the journal, because compaction bounds its size. */
     public boolean isJournalBounded() {
         for (StoreExtension each : extensions) {
             if (each.boundsJournal()) {

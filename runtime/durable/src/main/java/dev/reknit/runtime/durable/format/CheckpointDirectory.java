@@ -20,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of objects and their checkpoints. It is stored in the journal, independently of the checkpoint files,
- * so that a damaged or missing file is detected and its object is never mistaken for a new one. Thread-safe.
+ * so that a damaged or missing file is detected and its object is never mistaken for a new one. It also records
+ * removals, as <i>tombstones</i>. A <i>number</i> here identifies a durable object in the journal or a checkpoint file,
+ * not a part. Thread-safe.
  *
  * <p>An object is entered after each checkpoint. If its first checkpoint did not complete, it has no entry, and is
- * recovered from the journal alone. Before entries are pruned from the journal, all are appended again; that is
- * deferred until its cost is small compared with the records written since.
+ * recovered from the journal alone. Before entries are pruned from the journal, all are appended again
+ * (<i>carried</i>); that is deferred until its cost is small compared with the records written since.
  */
 public final class CheckpointDirectory {
 
@@ -34,7 +36,7 @@ public final class CheckpointDirectory {
      */
     private static final int SLACK = 16;
 
-    private static final int LONGEST_RECORD = 64 << 10;
+    private static final int MAX_RECORD_BYTES = 64 << 10;
 
     private final LogIndex index;
 
@@ -47,7 +49,7 @@ public final class CheckpointDirectory {
 
     /** A journal position at or before the oldest entry; 0 if some entry is not in the journal. */
     @GuardedBy("this")
-    private long from = Long.MAX_VALUE;
+    private long oldestPosition = Long.MAX_VALUE;
 
     /**
      * The entry of an object.
@@ -64,7 +66,7 @@ public final class CheckpointDirectory {
             return checkpoints.isEmpty() ? 0 : checkpoints.get(checkpoints.size() - 1);
         }
 
-        private boolean isCalledAs(@Nullable Entry other) {
+        private boolean hasSameNumberAndNames(@Nullable Entry other) {
             return other != null && number == other.number && formerNames.equals(other.formerNames);
         }
     }
@@ -86,7 +88,7 @@ public final class CheckpointDirectory {
         if (!(record instanceof JournalRecord.Directory)) {
             return;
         }
-        from = Math.min(from, record.position());
+        oldestPosition = Math.min(oldestPosition, record.position());
         for (DirectoryItem each : DirectoryItem.in(record)) {
             Identity identity = each.identity();
             Entry entry = each.entry();
@@ -94,7 +96,7 @@ public final class CheckpointDirectory {
                 put(identity, entry);
                 continue;
             }
-            entries.remove(identity);
+            entries.remove(identity); // An item without an entry is a tombstone.
             List<Long> numbers = Objects.requireNonNullElse(each.numbers(), List.of());
             index.forget(identity.name(), identity.key(), numbers, record.position());
             if (each.isErasure()) {
@@ -138,8 +140,8 @@ public final class CheckpointDirectory {
 
     /** Appends all entries again, if any entry precedes the position up to which the log is about to be pruned. */
     public synchronized void carryPast(Store store, long position) {
-        if (from < position && !entries.isEmpty()) {
-            carry(store);
+        if (oldestPosition < position && !entries.isEmpty()) {
+            appendAllAgain(store);
         }
     }
 
@@ -154,7 +156,7 @@ public final class CheckpointDirectory {
      */
     @GuardedBy("this")
     private void put(Identity identity, Entry entry) {
-        if (!entry.isCalledAs(entries.put(identity, entry))) {
+        if (!entry.hasSameNumberAndNames(entries.put(identity, entry))) {
             for (String each : entry.formerNames()) {
                 entries.remove(identity.named(each));
                 index.renamed(each, identity.name(), identity.key(), entry.number());
@@ -172,20 +174,20 @@ public final class CheckpointDirectory {
             List<StoredCheckpoint> newestFirst = checkpointIndex.of(owner);
             Entry known = entries.get(owner);
             if (known == null
-                    ? !isFormer(owner)
+                    ? !isFormerName(owner)
                     : known.newest() < newestFirst.get(0).number()) {
                 long number = newestFirst.get(newestFirst.size() - 1).header().number();
                 found.put(owner, entry(known, number, newestFirst));
             }
         }
         if (!found.isEmpty()) {
-            from = Math.min(from, write(store, found));
+            oldestPosition = Math.min(oldestPosition, write(store, found));
             entries.putAll(found);
         }
     }
 
     @GuardedBy("this")
-    private boolean isFormer(Identity identity) {
+    private boolean isFormerName(Identity identity) {
         for (Map.Entry<Identity, Entry> each : entries.entrySet()) {
             boolean isNamed = each.getValue().formerNames().contains(identity.name());
             if (isNamed && each.getKey().named(identity.name()).equals(identity)) {
@@ -219,7 +221,7 @@ public final class CheckpointDirectory {
     /** Appends the directory entry of an object to the journal, and returns the position of the record. */
     public synchronized long enter(Store store, Identity identity, Entry entry) {
         long position = append(store, DirectoryItem.encodeEntry(identity, entry));
-        from = Math.min(from, position);
+        oldestPosition = Math.min(oldestPosition, position);
         put(identity, entry);
         return position;
     }
@@ -260,38 +262,38 @@ public final class CheckpointDirectory {
      * @return the first position that is needed
      */
     public synchronized long carriedBefore(Store store, long needed) {
-        if (needed - from > SLACK + entries.size()) {
-            carry(store);
+        if (needed - oldestPosition > SLACK + entries.size()) {
+            appendAllAgain(store);
         }
-        return Math.min(needed, from);
+        return Math.min(needed, oldestPosition);
     }
 
     @GuardedBy("this")
-    private void carry(Store store) {
-        from = write(store, entries);
+    private void appendAllAgain(Store store) {
+        oldestPosition = write(store, entries);
     }
 
     /** Appends entries, waits until they are durable, and returns the position of the first record. */
     private static long write(Store store, Map<Identity, Entry> entries) {
-        int longest = Math.min(LONGEST_RECORD, store.maxRecordBytes());
+        int longest = Math.min(MAX_RECORD_BYTES, store.maxRecordBytes());
         ByteBuffer record = ByteBuffer.allocate(longest);
         long first = 0;
         long last = 0;
         for (Map.Entry<Identity, Entry> each : entries.entrySet()) {
             byte[] next = DirectoryItem.encodeEntry(each.getKey(), each.getValue());
             if (next.length > record.remaining() && record.position() > 0) {
-                last = append(store, taken(record));
+                last = append(store, drain(record));
                 first = first == 0 ? last : first;
             }
             record = next.length > record.remaining() ? ByteBuffer.allocate(next.length) : record;
             record.put(next);
         }
-        last = append(store, taken(record));
+        last = append(store, drain(record));
         store.awaitDurable(last);
         return first == 0 ? last : first;
     }
 
-    private static byte[] taken(ByteBuffer record) {
+    private static byte[] drain(ByteBuffer record) {
         byte[] bytes = new byte[record.flip().remaining()];
         record.get(bytes).clear();
         return bytes;

@@ -23,14 +23,14 @@ public final class CheckpointIndex {
     @GuardedBy("this")
     private final Map<Identity, List<StoredCheckpoint>> byObject = new HashMap<>();
 
-    public synchronized void add(StoredCheckpoint generation) {
-        byObject.computeIfAbsent(generation.owner(), any -> new ArrayList<>()).add(generation);
+    public synchronized void add(StoredCheckpoint checkpoint) {
+        byObject.computeIfAbsent(checkpoint.owner(), any -> new ArrayList<>()).add(checkpoint);
     }
 
     /** Replaces the newest checkpoint of an object with an equivalent one. */
-    public synchronized void replace(StoredCheckpoint newest, StoredCheckpoint by) {
+    public synchronized void replace(StoredCheckpoint newest, StoredCheckpoint replacement) {
         List<StoredCheckpoint> all = byObject.getOrDefault(newest.owner(), List.of());
-        all.set(all.indexOf(newest), by);
+        all.set(all.indexOf(newest), replacement);
     }
 
     /** Returns the checkpoints of an object, newest first. */
@@ -44,10 +44,10 @@ public final class CheckpointIndex {
 
     /** Transfers the checkpoints of an object to its successor under a new name. */
     public synchronized void pass(Identity from, Identity to) {
-        List<StoredCheckpoint> passed = byObject.remove(from);
-        if (passed != null) {
+        List<StoredCheckpoint> transferred = byObject.remove(from);
+        if (transferred != null) {
             List<StoredCheckpoint> all = byObject.computeIfAbsent(to, any -> new ArrayList<>());
-            passed.forEach(each -> all.add(each.ownedBy(to)));
+            transferred.forEach(each -> all.add(each.ownedBy(to)));
             all.sort(Comparator.comparingLong(each -> each.snapshot().number()));
         }
     }
@@ -124,7 +124,8 @@ public final class CheckpointIndex {
     }
 
     /**
-     * Returns the first journal position that is needed.
+     * Returns the first journal position that is needed: an object needs the records after its oldest checkpoint, or
+     * all its records if it has no checkpoint.
      *
      * @param end the position up to which the index is complete; it is returned if nothing earlier is needed
      */

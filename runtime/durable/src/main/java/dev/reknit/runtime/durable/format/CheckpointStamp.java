@@ -25,6 +25,7 @@ public record CheckpointStamp(long millis, boolean isCopy) {
                 : new CheckpointStamp(rest.getLong(), rest.get() != 0);
     }
 
+    /** Returns the bytes of a header, followed by this stamp. */
     public byte[] behind(CheckpointHeader header) {
         byte[] bytes = header.bytes();
         return ByteBuffer.allocate(bytes.length + BYTES)
@@ -34,10 +35,10 @@ public record CheckpointStamp(long millis, boolean isCopy) {
                 .array();
     }
 
-    /** Returns the stamp in the first part of a checkpoint. */
+    /** Returns the stamp in the first journal record of a checkpoint. */
     public static CheckpointStamp of(JournalRecord.CheckpointPart first) {
         ByteBuffer data = first.data().duplicate();
-        CheckpointHeader.read(data);
+        CheckpointHeader.read(data); // Skips the header.
         return read(data);
     }
 

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One item of a {@linkplain JournalRecord.Directory directory record}: the checkpoint files of an object, or its
- * tombstone. This class alone knows their encoding.
+ * tombstone, which ends its stored state. This class alone knows their encoding.
  *
  * @param entry null for a tombstone
- * @param numbers the numbers that the object of a tombstone had in the journal; null if the item lists none
+ * @param numbers the ids that the object of a tombstone had in the journal; null if the item lists none
  * @param millis the time of a removal, in ms since 1970-01-01T00:00Z; 0 for other items
  * @param isErasure whether all bytes of the object have to be erased
  */
@@ -25,7 +25,9 @@ public record DirectoryItem(
         @Nullable List<Long> numbers,
         long millis,
         boolean isErasure) {
+    /** The flags in an item's first byte. The lowest bit belongs to {@link Identity#flag}. */
     private static final int TOMBSTONE = 2;
+
     private static final int HAS_CHECKPOINTS = 4;
     private static final int ERASED = 8;
     private static final int REMOVED = 16;
@@ -62,7 +64,10 @@ public record DirectoryItem(
         return numbers != null;
     }
 
-    /** Returns whether the item does nothing but list checkpoint files, or state that such files exist. */
+    /**
+     * Returns whether the item refers to checkpoint files, unlike a tombstone or an entry that only records former
+     * names. Entries of earlier versions imply files without listing them.
+     */
     public boolean listsFiles() {
         return entry != null
                 && (!entry.checkpoints().isEmpty() || entry.formerNames().isEmpty());
@@ -87,6 +92,7 @@ public record DirectoryItem(
     }
 
     static byte[] encodeEntry(Identity identity, CheckpointDirectory.Entry entry) {
+        // An upper bound of the size: 5 longs cover the fixed fields, and a char takes up to 3 bytes in UTF-8.
         int characters = identity.toString().length();
         for (String each : entry.formerNames()) {
             characters += each.length() + Long.BYTES;
@@ -111,6 +117,7 @@ public record DirectoryItem(
         putLongs(to, numbers);
     }
 
+    /** Writes a tombstone that lets the object start afresh. */
     static void putReset(ByteBuffer to, Identity identity) {
         to.put((byte) (identity.flag() | TOMBSTONE));
         identity.write(to);

@@ -21,11 +21,11 @@ public final class EncodedRecords implements RecordSink {
 
     /**
      * A reusable buffer, used instead of the lists if the only record is a short record of objects. Null until this
-     * instance is first reused.
+     * instance is first reused. It is a list of one array, so that {@link #objects} can return it without allocating.
      */
     private @Nullable List<byte[]> buffer;
 
-    private int buffered;
+    private int bufferedBytes;
 
     /** Receives a record. */
     @FunctionalInterface
@@ -35,9 +35,9 @@ public final class EncodedRecords implements RecordSink {
 
     @Override
     public void record(int type, byte[] bytes, int length) {
-        if (buffer != null && buffered == 0 && records.isEmpty() && type == OBJECTS && length <= BUFFER_BYTES) {
+        if (buffer != null && bufferedBytes == 0 && records.isEmpty() && type == OBJECTS && length <= BUFFER_BYTES) {
             System.arraycopy(bytes, 0, buffer.get(0), 0, length);
-            buffered = length;
+            bufferedBytes = length;
         } else {
             unbuffer();
             add(type, bytes, length);
@@ -48,16 +48,16 @@ public final class EncodedRecords implements RecordSink {
     public void clear() {
         types.clear();
         records.clear();
-        buffered = 0;
+        bufferedBytes = 0;
         if (buffer == null) {
             buffer = List.of(new byte[BUFFER_BYTES]);
         }
     }
 
     private void unbuffer() {
-        if (buffer != null && buffered > 0) {
-            add(OBJECTS, buffer.get(0), buffered);
-            buffered = 0;
+        if (buffer != null && bufferedBytes > 0) {
+            add(OBJECTS, buffer.get(0), bufferedBytes);
+            bufferedBytes = 0;
         }
     }
 
@@ -67,7 +67,7 @@ public final class EncodedRecords implements RecordSink {
     }
 
     public long bytes() {
-        long sum = buffered;
+        long sum = bufferedBytes;
         for (byte[] each : records) {
             sum += each.length;
         }
@@ -76,7 +76,7 @@ public final class EncodedRecords implements RecordSink {
 
     /** Returns the length of the records when they are written as the chunks of a redo record. */
     public long chunkBytes() {
-        long sum = buffered == 0 ? 0 : CommitRecord.chunkBytes(buffered);
+        long sum = bufferedBytes == 0 ? 0 : CommitRecord.chunkBytes(bufferedBytes);
         for (int i = 0; i < records.size(); i++) {
             sum += CommitRecord.chunkBytes(records.get(i).length);
         }
@@ -84,8 +84,8 @@ public final class EncodedRecords implements RecordSink {
     }
 
     public void putChunks(ByteBuffer to) {
-        if (buffer != null && buffered > 0) {
-            CommitRecord.putChunk(to, OBJECTS, buffer.get(0), buffered);
+        if (buffer != null && bufferedBytes > 0) {
+            CommitRecord.putChunk(to, OBJECTS, buffer.get(0), bufferedBytes);
         }
         for (int i = 0; i < records.size(); i++) {
             CommitRecord.putChunk(to, types.get(i), records.get(i), records.get(i).length);
@@ -105,14 +105,14 @@ public final class EncodedRecords implements RecordSink {
             return buffer;
         }
         List<byte[]> objects = new ArrayList<>();
-        ByteArrayOutputStream beginning = new ByteArrayOutputStream();
+        ByteArrayOutputStream leadingChunks = new ByteArrayOutputStream();
         for (int i = 0; i < records.size(); i++) {
-            if (types.get(i) == BEGINNING) {
-                beginning.writeBytes(records.get(i));
-            } else if (types.get(i) == OBJECTS && beginning.size() > 0) {
-                beginning.writeBytes(records.get(i));
-                objects.add(beginning.toByteArray());
-                beginning.reset();
+            if (types.get(i) == BEGINNING) { // A leading chunk of the next OBJECTS record.
+                leadingChunks.writeBytes(records.get(i));
+            } else if (types.get(i) == OBJECTS && leadingChunks.size() > 0) {
+                leadingChunks.writeBytes(records.get(i));
+                objects.add(leadingChunks.toByteArray());
+                leadingChunks.reset();
             } else if (types.get(i) == OBJECTS) {
                 objects.add(records.get(i));
             }

@@ -29,9 +29,9 @@ public final class FormerNameResolver {
 
     /** Maps each object of this process to the former names under which its data was found. */
     @GuardedBy("this")
-    private final Map<Identity, List<String>> past = new HashMap<>();
+    private final Map<Identity, List<String>> linkedNames = new HashMap<>();
 
-    /** The inverse of {@link #past}. */
+    /** The inverse of {@link #linkedNames}. */
     @GuardedBy("this")
     private final Map<Identity, Identity> successors = new HashMap<>();
 
@@ -49,7 +49,7 @@ public final class FormerNameResolver {
      * @throws StateRecoveryException if there are two states and neither continues the other; nothing is changed
      */
     public synchronized List<String> begin(Identity own, List<String> formerNames) {
-        List<String> known = past.get(own);
+        List<String> known = linkedNames.get(own);
         if (known != null || formerNames.isEmpty()) {
             return known == null ? List.of() : known;
         }
@@ -59,12 +59,12 @@ public final class FormerNameResolver {
                 found.add(own.named(each));
             }
         }
-        List<String> begun = found.isEmpty() ? List.of() : join(own, head(own, found), found);
-        if (!begun.isEmpty()) {
-            past.put(own, begun);
-            begun.forEach(each -> successors.put(own.named(each), own));
+        List<String> linked = found.isEmpty() ? List.of() : transferTo(own, latestOf(own, found), found);
+        if (!linked.isEmpty()) {
+            linkedNames.put(own, linked);
+            linked.forEach(each -> successors.put(own.named(each), own));
         }
-        return begun;
+        return linked;
     }
 
     private static Set<String> names(Identity own, List<String> formerNames) {
@@ -74,10 +74,11 @@ public final class FormerNameResolver {
         return names;
     }
 
-    private Identity head(Identity own, List<Identity> found) {
+    /** Returns the identity whose state descends from all the others that were found; throws if there is none. */
+    private Identity latestOf(Identity own, List<Identity> found) {
         List<Identity> candidates = found.contains(own) ? List.of(own) : found;
         for (Identity each : candidates) {
-            if (found.stream().allMatch(other -> other.equals(each) || goesOn(each, other))) {
+            if (found.stream().allMatch(other -> other.equals(each) || descendsFrom(each, other))) {
                 return each;
             }
         }
@@ -100,16 +101,17 @@ public final class FormerNameResolver {
                 + (own.key() == null ? "" : ". That abandons the states of all keys under the name " + own.name());
     }
 
-    private boolean goesOn(Identity from, Identity other) {
-        CheckpointDirectory.Entry entry = directory.find(from);
-        long number = number(other);
+    private boolean descendsFrom(Identity descendant, Identity other) {
+        CheckpointDirectory.Entry entry = directory.find(descendant);
+        long number = journalId(other);
         return entry != null
                 && entry.formerNames().contains(other.name())
                 && directory.find(other) == null
-                && (number == 0 || number == number(from));
+                && (number == 0 || number == journalId(descendant));
     }
 
-    private long number(Identity identity) {
+    /** Returns an object's id from the first that has it: checkpoint, journal, pack or directory; otherwise 0. */
+    private long journalId(Identity identity) {
         List<StoredCheckpoint> newestFirst = checkpointIndex.of(identity);
         long number = newestFirst.isEmpty() ? 0 : newestFirst.get(0).header().number();
         CheckpointDirectory.Entry entry = directory.find(identity);
@@ -118,13 +120,13 @@ public final class FormerNameResolver {
         return packed != null ? packed.number() : logged != 0 || entry == null ? logged : entry.number();
     }
 
-    private List<String> join(Identity own, Identity head, List<Identity> found) {
+    private List<String> transferTo(Identity own, Identity latest, List<Identity> found) {
         Set<String> names = new LinkedHashSet<>();
-        CheckpointDirectory.Entry entry = directory.find(head);
+        CheckpointDirectory.Entry entry = directory.find(latest);
         if (entry != null) {
             names.addAll(entry.formerNames());
         }
-        long number = number(head);
+        long number = journalId(latest);
         for (Identity each : found) {
             if (!each.equals(own)) {
                 names.add(each.name());
@@ -139,7 +141,7 @@ public final class FormerNameResolver {
     /** Returns the directory entry of an object, under its own name or a former one. */
     public synchronized CheckpointDirectory.@Nullable Entry entry(Identity own) {
         CheckpointDirectory.Entry entry = directory.find(own);
-        for (String each : past.getOrDefault(own, List.of())) {
+        for (String each : linkedNames.getOrDefault(own, List.of())) {
             entry = entry == null ? directory.find(own.named(each)) : entry;
         }
         return entry;
@@ -150,17 +152,17 @@ public final class FormerNameResolver {
         return successors.get(former);
     }
 
-    /** Returns the other identities under which the store may have parts of an object. */
+    /** Returns the other identities under which the store may have data of an object. */
     public synchronized List<Identity> aliases(Identity own) {
         CheckpointDirectory.Entry entry = directory.find(own);
         List<Identity> aliases = new ArrayList<>(0);
-        List<String> names = past.get(own);
+        List<String> names = linkedNames.get(own);
         if (names != null) {
             names.forEach(each -> aliases.add(own.named(each)));
         } else if (entry != null) {
             entry.formerNames().stream()
                     .map(own::named)
-                    .filter(each -> goesOn(own, each))
+                    .filter(each -> descendsFrom(own, each))
                     .forEach(aliases::add);
         }
         Identity successor = successors.get(own);
@@ -179,7 +181,7 @@ public final class FormerNameResolver {
 
     /** Forgets the former names of an object, because nothing is left under them. */
     public synchronized void forget(Identity own) {
-        Objects.requireNonNullElse(past.remove(own), List.<String>of())
+        Objects.requireNonNullElse(linkedNames.remove(own), List.<String>of())
                 .forEach(each -> successors.remove(own.named(each)));
     }
 }

@@ -18,14 +18,19 @@ import org.jspecify.annotations.Nullable;
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
     private final Runnable restart;
+    /**
+     * Whether the starting state is at position 0, as older releases wrote it. Changes to it then have the base 0,
+     * which otherwise denotes a whole state.
+     */
     private final boolean basePrecedesJournal;
+
     private final LoggedState.Parts parts = new LoggedState.Parts();
     private final EncodedRecords.Taker state;
 
-    /** The last record of the log whose effect is in the state. */
+    /** The position of the last record whose effect is in the state. */
     private long position;
 
-    /** The number of the object in the newest state that was applied; 0 if none was. */
+    /** The part number of the durable object itself in the newest state that was applied; 0 if none was. */
     private long root;
 
     private long hash;
@@ -65,8 +70,8 @@ public final class LoggedCheckpoints implements RecordReader {
                 // process.
                 store.awaitDurable(logged.lastCheckpoint());
             }
-            long image = logged.lastImage();
-            records.read(image <= store.durable() ? Math.max(position, image - 1) : position, this);
+            long lastWholeAt = logged.lastImage();
+            records.read(lastWholeAt <= store.durable() ? Math.max(position, lastWholeAt - 1) : position, this);
         }
     }
 
@@ -81,6 +86,7 @@ public final class LoggedCheckpoints implements RecordReader {
         if (logged == null || at > logged.last()) {
             return;
         }
+        // A state "is true" if it includes nothing that was rolled back later.
         if (record instanceof JournalRecord.Commit redo && logged.isTrueAt(at)) {
             readCommit(at, redo.commit(), logged);
         } else if (record instanceof JournalRecord.CheckpointPart part && part.object() == logged.number()) {
@@ -91,16 +97,16 @@ public final class LoggedCheckpoints implements RecordReader {
     private void readCommit(long at, CommitRecord commit, LoggedObject logged) {
         for (CommitRecord.Section each : commit.sections()) {
             if (each.object() == logged.number() && each.isInline()) {
-                take(LoggedState.of(at, each), true);
+                take(LoggedState.of(at, each), /* isCommit= */ true);
             }
             calls += each.object() == logged.number() && commit.isOfCall() && gap == 0 ? 1 : 0;
         }
     }
 
     private void readPart(JournalRecord.CheckpointPart part, LoggedObject logged) {
-        LoggedState whole = parts.add(part);
-        if (whole != null && logged.isTrueAt(whole.position()) && !logged.isUndecided(whole.position())) {
-            take(whole, part.part().ofUnit());
+        LoggedState complete = parts.add(part);
+        if (complete != null && logged.isTrueAt(complete.position()) && !logged.isUndecided(complete.position())) {
+            take(complete, part.part().ofUnit());
         }
     }
 

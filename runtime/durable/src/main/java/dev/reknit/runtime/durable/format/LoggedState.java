@@ -14,17 +14,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state or a change of one object in the journal: a section of a commit, or a checkpoint in several parts.
+ * A state or a change of one object in the journal: the object's section of a commit record, or a checkpoint. Here a
+ * <i>part</i> is one of the journal records into which a checkpoint is split.
  *
  * @param position the position of the commit, or of the checkpoint's last part
  * @param base the position of the state that the change applies to; 0 for a whole state
- * @param root the number of the object in its graph
+ * @param root the number of the durable object among the encoded objects
  * @param hash the hash of the calls that the object has logged as commands
  * @param records passes the encoded objects to a receiver, each record in an array of its own
  */
 public record LoggedState(
         long position, long object, long base, long root, long hash, Consumer<EncodedRecords.Taker> records) {
-    /** Returns the changes of an inline section. They are valid as long as the commit is. */
+    /** Returns the changes that a section itself contains. They are valid as long as the commit's buffer is. */
     public static LoggedState of(long position, CommitRecord.Section section) {
         return new LoggedState(
                 position,
@@ -35,12 +36,12 @@ public record LoggedState(
                 to -> section.forEach((type, bytes, length) -> to.take(type, bytes)));
     }
 
-    /** Returns whether the records have the object and everything that it refers to. Takes time in their size. */
+    /** Returns whether the records have the object and everything that it refers to. Reads all records. */
     public boolean isSelfContained() {
         try {
             GraphMerge graph = new GraphMerge();
             records.accept(graph::record);
-            graph.keep(root);
+            graph.keep(root); // Follows all references, and throws if an object is missing.
             return true;
         } catch (StateReadException incomplete) {
             return false;
@@ -74,7 +75,7 @@ public record LoggedState(
             } else if (records.isEmpty()) {
                 return null;
             }
-            if (!part.goesOn()) {
+            if (!part.goesOn()) { // The part begins a record, rather than continuing the previous one.
                 records.add(new Chunked(part.type(), new ArrayList<>(1)));
             }
             records.get(records.size() - 1).chunks.add(record.bytes());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * is recorded only after it is durable, and deleted only after a newer one is durable.
  *
  * @param owner the object of the checkpoint
- * @param number the number of the missing checkpoint
+ * @param number the file number of the missing checkpoint
  * @param newest the number of the checkpoint that builds on the missing one, or else {@code number}
  */
 public record MissingCheckpoint(Identity owner, long number, long newest) {
@@ -32,17 +32,17 @@ public record MissingCheckpoint(Identity owner, long number, long newest) {
      */
     public static List<MissingCheckpoint> in(
             CheckpointDirectory directory, CheckpointIndex checkpointIndex, Set<Long> except) {
-        Map<Long, StoredCheckpoint> there = new HashMap<>();
+        Map<Long, StoredCheckpoint> existing = new HashMap<>();
         checkpointIndex
                 .owners()
-                .forEach(owner -> checkpointIndex.of(owner).forEach(each -> there.put(each.number(), each)));
+                .forEach(owner -> checkpointIndex.of(owner).forEach(each -> existing.put(each.number(), each)));
         List<MissingCheckpoint> missing = new ArrayList<>();
-        Set<Long> known = new HashSet<>(except);
+        Set<Long> accountedFor = new HashSet<>(except);
         directory.all().forEach((identity, entry) -> {
-            for (long tip : expected(identity, entry, checkpointIndex)) {
-                long number = firstMissing(tip, there);
-                if (number != 0 && known.add(number)) {
-                    missing.add(new MissingCheckpoint(identity, number, tip));
+            for (long chainEnd : expected(identity, entry, checkpointIndex)) {
+                long number = firstMissing(chainEnd, existing);
+                if (number != 0 && accountedFor.add(number)) {
+                    missing.add(new MissingCheckpoint(identity, number, chainEnd));
                 }
             }
         });
@@ -66,10 +66,10 @@ public record MissingCheckpoint(Identity owner, long number, long newest) {
     }
 
     /** Returns the first missing number among a checkpoint and its bases; 0 if all exist. */
-    private static long firstMissing(long tip, Map<Long, StoredCheckpoint> there) {
-        long number = tip;
+    private static long firstMissing(long chainEnd, Map<Long, StoredCheckpoint> existing) {
+        long number = chainEnd;
         while (number != 0) {
-            @Nullable StoredCheckpoint at = there.get(number);
+            @Nullable StoredCheckpoint at = existing.get(number);
             if (at == null) {
                 return number;
             }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compacts one object: merges its redo records into one full state (an <i>image</i>) by the rules of recovery, and
  * copies (<i>carries</i>) the records that cannot be merged into its entry in the new
- * {@linkplain dev.reknit.runtime.durable pack}. Loads no class of the application. An instance is used once, by one
- * thread.
+ * {@linkplain dev.reknit.runtime.durable pack}. The entry's <i>floor</i> is the position up to which records were
+ * discarded. Loads no class of the application. An instance is used once, by one thread.
  */
 public final class ObjectCompaction {
     private static final long MAX_CARRIED_BYTES =
@@ -41,10 +41,10 @@ public final class ObjectCompaction {
     private final List<PackedObject.Carried> carried = new ArrayList<>();
     private long carriedBytes;
 
-    /** The position of the first part of the logged checkpoint that was read last. */
-    private long partsFrom;
+    /** The position of the first record of the logged checkpoint that was read last. */
+    private long checkpointStart;
 
-    private long millis;
+    private long lastChangeMillis;
     private GraphMerge merge = new GraphMerge();
 
     /**
@@ -61,7 +61,7 @@ public final class ObjectCompaction {
         this.until = until;
         this.isPassive = isPassive;
         this.base = source.base();
-        this.millis = previous == null ? 0 : previous.millis();
+        this.lastChangeMillis = previous == null ? 0 : previous.millis();
     }
 
     /** Skips damaged files, as recovery does, so that the records which replace them are not discarded. */
@@ -79,17 +79,19 @@ public final class ObjectCompaction {
      * @param copiesFile whether to copy a checkpoint file into an image even if no record follows the file
      */
     public PackedObject run(long maxFileBytes, boolean copiesFile) {
+        // Such an entry only adds records to one in an older pack, so it has no state to merge them into.
         if (previous != null && previous.floor() == PackedObject.CONTINUES) {
             source.read(
                     0, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
-            return entry(PackedObject.CONTINUES, 0, null, true);
+            return entry(PackedObject.CONTINUES, 0, /* image= */ null, /* hasMessages= */ true);
         }
         StoredCheckpoint file = base.file();
         long start = file != null ? file.position() : previous == null ? 0 : previous.floor();
         long fileBytes = 0;
         for (StoredCheckpoint each : base.files()) {
             fileBytes += each.snapshot().bytes();
-            millis = Math.max(millis, each.snapshot().created().toEpochMilli());
+            lastChangeMillis =
+                    Math.max(lastChangeMillis, each.snapshot().created().toEpochMilli());
         }
         boolean hasChanges = logged != null && logged.lastCheckpoint() > start;
         if (fileBytes <= maxFileBytes && start <= until && (hasChanges || (copiesFile && file != null))) {
@@ -106,10 +108,14 @@ public final class ObjectCompaction {
         source.read(
                 start, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
         if (file != null) {
-            return entry(Math.min(start, last()), previous == null ? 0 : previous.file(), null, true);
+            return entry(
+                    Math.min(start, lastPosition()),
+                    previous == null ? 0 : previous.file(),
+                    /* image= */ null,
+                    /* hasMessages= */ true);
         }
         return previous == null
-                ? entry(0, 0, null, true)
+                ? entry(0, 0, /* image= */ null, /* hasMessages= */ true)
                 : entry(start, previous.file(), previous.image(), previous.mayHaveMessages());
     }
 
@@ -127,7 +133,7 @@ public final class ObjectCompaction {
         source.read(image <= until ? Math.max(start, image - 1) : start, until, (position, type, data) -> {
             JournalRecord record = JournalRecord.read(position, type, data);
             changes.read(record);
-            if (changes.position() == position) {
+            if (changes.position() == position) { // The record was merged, and replaces those carried before it.
                 noteTime(record);
                 clearCarried();
             } else {
@@ -145,7 +151,7 @@ public final class ObjectCompaction {
     private PackedObject merged(long position, long root, long hash) {
         merge.keep(root);
         if (!isPassive || carriesChanges()) {
-            merge.keepAll();
+            merge.keepAll(); // A later record may refer to a part that is unreachable now.
         }
         long superseded = previous == null ? 0 : previous.file();
         for (StoredCheckpoint each : source.files()) {
@@ -171,15 +177,15 @@ public final class ObjectCompaction {
                 source.number(),
                 floor,
                 file,
-                floor == PackedObject.CONTINUES ? last() : Math.max(floor, last()),
-                millis,
+                floor == PackedObject.CONTINUES ? lastPosition() : Math.max(floor, lastPosition()),
+                lastChangeMillis,
                 lastUnit,
                 image,
                 List.copyOf(carried),
                 hasMessages || carriesChanges());
     }
 
-    private long last() {
+    private long lastPosition() {
         return Math.max(previous == null ? 0 : previous.last(), logged == null ? 0 : logged.lastUpTo(until));
     }
 
@@ -203,15 +209,15 @@ public final class ObjectCompaction {
                     ByteBuffer.allocate(data.remaining()).put(data.duplicate()).flip());
         }
         if (record instanceof JournalRecord.CheckpointPart part) {
-            partsFrom = part.part().isFirst() ? position : partsFrom;
-            if (logged != null && logged.isUndecided(position)) {
-                carried.removeIf(each -> each.type() == type && each.position() >= partsFrom);
+            checkpointStart = part.part().isFirst() ? position : checkpointStart;
+            if (logged != null && logged.isUndecided(position)) { // Its atomic call has failed: drop the checkpoint.
+                carried.removeIf(each -> each.type() == type && each.position() >= checkpointStart);
             }
         }
     }
 
     private void noteTime(JournalRecord record) {
-        millis = Math.max(millis, CheckpointStamp.millisOf(record));
+        lastChangeMillis = Math.max(lastChangeMillis, CheckpointStamp.millisOf(record));
     }
 
     private void add(long position, int type, ByteBuffer data) {

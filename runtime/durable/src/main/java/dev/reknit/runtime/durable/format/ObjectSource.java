@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All data that a store holds for one object. Recovery and compaction both read the data through this class. Not
- * thread-safe.
+ * All data that a store holds for one object: checkpoint files, an entry in a pack, and journal records. Its
+ * <i>base</i> is the whole state, from the files or the pack, to which the records apply. Recovery and compaction both
+ * read the data through this class. Not thread-safe.
  */
 public final class ObjectSource implements RecordSource {
     private final StoreIndex index;
@@ -40,17 +41,18 @@ public final class ObjectSource implements RecordSource {
         this.packedUpTo = packedUpTo;
         this.ranges = ranges;
         LogIndex log = index.log();
-        long known = packed != null && packed.number() != 0
+        long storedId = packed != null && packed.number() != 0
                 ? packed.number()
                 : files.isEmpty() ? 0 : files.get(0).header().number();
-        LoggedObject found = log.find(known);
+        LoggedObject found = log.find(storedId);
         if (packed != null && !packed.records().isEmpty()) {
-            found = log.findPacked(known, packed.identity().inLog(), packedUpTo);
+            // Adds the records that compaction has copied into the pack unmerged to the object's index.
+            found = log.findPacked(storedId, packed.identity().inLog(), packedUpTo);
             packed.read(0, found::carried);
         }
-        // Earlier versions gave an object another number if all its records had been pruned.
+        // Earlier versions gave an object another id if all its records had been pruned.
         this.logged = found != null ? found : index.resolver().logged(identity);
-        this.number = logged == null ? known : logged.number();
+        this.number = logged == null ? storedId : logged.number();
     }
 
     /** Returns all checkpoint files, newest first. */
@@ -65,6 +67,7 @@ public final class ObjectSource implements RecordSource {
 
     /** Returns the base of the object's newest state; {@code isReadable} is as in {@link RecoveryRule#base}. */
     public RecoveryRule.Base base(Predicate<List<StoredCheckpoint>> isReadable) {
+        // A file is valid unless it has changes that were rolled back later.
         return RecoveryRule.base(files, packed, file -> logged == null || logged.isTrueAt(file.position()), isReadable);
     }
 
@@ -106,7 +109,7 @@ public final class ObjectSource implements RecordSource {
     /** Passes the records of the state in one file to a receiver. */
     public void read(StoredCheckpoint file, EncodedRecords.Taker to) {
         index.store().readSnapshot(file.snapshot(), (record, type, data) -> {
-            if (record > 1) {
+            if (record > 1) { // The first record is the header.
                 byte[] bytes = new byte[data.remaining()];
                 data.get(bytes);
                 to.take(type, bytes);
@@ -118,7 +121,7 @@ public final class ObjectSource implements RecordSource {
         return packed;
     }
 
-    /** Returns the object's number in the log; 0 if the object was never declared. */
+    /** Returns the object's id in the journal; 0 if it has none yet. */
     public long number() {
         return number;
     }

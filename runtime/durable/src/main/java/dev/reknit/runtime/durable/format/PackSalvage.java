@@ -34,7 +34,7 @@ public final class PackSalvage {
     private final StoreIndex index;
     private final boolean keepsOlder;
 
-    /** Newest first. */
+    /** The readable remains of each pack, newest first. */
     private final List<PackRemains> layers = new ArrayList<>();
 
     private final @Nullable PackRemains tombstones;
@@ -59,10 +59,10 @@ public final class PackSalvage {
         position = packs.position();
         long newest = index.finder().missingNewest();
         if (newest != 0) {
-            Snapshot headless = files.get(newest);
-            position = headless == null ? index.store().first() - 1 : headless.position();
-            addLayer(newest, headless);
-            if (headless != null) {
+            Snapshot withDamagedHead = files.get(newest);
+            position = withDamagedHead == null ? index.store().first() - 1 : withDamagedHead.position();
+            addLayer(newest, withDamagedHead);
+            if (withDamagedHead != null) {
                 layers.add(PackRemains.missing("any pack that " + Snapshot.file(newest) + " builds on"));
             }
         }
@@ -156,6 +156,7 @@ public final class PackSalvage {
         return logged != null && logged.last() > position;
     }
 
+    /** Merges the sorted layers, and passes on one entry for each object, in the order of identities. */
     private void merge(Consumer<PackEntry> to, Consumer<Identity> uncertain) {
         List<Supplier<@Nullable PackEntry>> cursors = new ArrayList<>();
         List<@Nullable PackEntry> heads = new ArrayList<>();
@@ -163,17 +164,18 @@ public final class PackSalvage {
         cursors.forEach(each -> heads.add(each.get()));
         for (Identity each = next(new Identity("", null), heads); each != null; each = next(each, heads)) {
             PackEntry newest = null;
-            boolean isHidden = false;
+            boolean mayBeOutdated = false;
             for (int i = 0; i < layers.size(); i++) {
                 PackEntry head = heads.get(i);
                 if (head != null && head.identity().equals(each)) {
                     newest = newest == null ? head : newest.over(head);
                     heads.set(i, cursors.get(i).get());
                 }
-                isHidden |= (newest == null || newest.isContinuation()) && mayHaveLost(layers.get(i), each);
+                // A loss matters until a complete entry is found. A continuation only adds records to an older entry.
+                mayBeOutdated |= (newest == null || newest.isContinuation()) && mayHaveLost(layers.get(i), each);
             }
             PackEntry found = newest == null ? PackEntry.tombstone(each) : newest.over(null);
-            to.accept(isHidden ? replace(found, uncertain) : found);
+            to.accept(mayBeOutdated ? replace(found, uncertain) : found);
         }
     }
 
@@ -198,6 +200,7 @@ public final class PackSalvage {
         Identity identity = older.identity();
         ObjectSource source = index.source(identity, new Packs(List.of(), position));
         boolean isOutside = outsidePacks.contains(identity);
+        // No packed state is needed if the object was removed or created after the packs, or has no data left.
         if (index.log().removed().getOrDefault(identity.inLog(), 0L) > position
                 || (source.number() > position && source.files().isEmpty())
                 || (!isOutside && older.isTombstone())) {
@@ -207,12 +210,12 @@ public final class PackSalvage {
                         identity, source.number(), position, 0, position, 0, 0, null, List.of(), true)
                 .encode();
         if (source.files().stream().anyMatch(each -> each.position() >= position)) {
-            return stateless;
+            return stateless; // A checkpoint file has all that the packs had.
         }
         LoggedObject logged = source.logged();
-        if (logged != null && logged.lastImage() > position) {
-            PackedObject whole =
-                    new ObjectCompaction(identity, source, logged.lastImage(), false).run(Long.MAX_VALUE, false);
+        if (logged != null && logged.lastImage() > position) { // The journal has a whole state after the packs.
+            PackedObject whole = new ObjectCompaction(identity, source, logged.lastImage(), /* isPassive= */ false)
+                    .run(Long.MAX_VALUE, /* copiesFile= */ false);
             if (whole.image() != null) {
                 return whole.encode();
             }

@@ -28,10 +28,10 @@ public final class RecordErasure {
 
     /**
      * Returns an eraser that removes all traces of some objects, up to and including their tombstones. The records that
-     * it keeps, such as the outcomes of transactions, contain only an object's number.
+     * it keeps, such as the outcomes of transactions, contain only an object's id.
      *
-     * @param identities the positions of the tombstones
-     * @param numbers the positions of the tombstones, keyed by the numbers that the objects had in the journal
+     * @param identities the positions of the tombstones, which record the deletions, keyed by identity
+     * @param numbers the positions of the tombstones, keyed by the ids that the objects had in the journal
      */
     public static RecordEraser ofObjects(Map<Identity, Long> identities, Map<Long, Long> numbers) {
         return (position, type, data) -> {

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The {@linkplain #base base} is the newest checkpoint file that is neither superseded by the object's pack entry
- *       nor rolled back, and whose chain of increments is readable. Without one, it is the image in the pack entry, or
- *       else the empty state, if the journal reaches back to the object's creation.
- *   <li>The committed states after the base follow in the order of the journal; each takes one {@link Step}.
+ *       nor rolled back, and whose chain of increments is readable. Without one, it is the whole state (<i>image</i>)
+ *       in the pack entry, or else the empty state, if the journal reaches back to the object's creation.
+ *   <li>The committed changes and whole states after the base follow in the order of the journal; each takes one
+ *       {@link Step}.
  *   <li>The commands after the last of those are replayed. Only the application can do that.
  * </ol>
  */
@@ -53,15 +54,15 @@ public final class RecoveryRule {
         }
 
         /**
-         * Returns whether this is a state at position 0, as releases up to 5b2a88de wrote for a new object of a shared
-         * store. The changes that follow it have the base 0 too, so only {@link LoggedState#isSelfContained} tells
-         * them from a whole state.
+         * Returns whether this is a state at position 0, as older releases wrote for a new object of a shared
+         * store. The changes that follow it build on position 0, which otherwise denotes a whole state, so only
+         * {@link LoggedState#isSelfContained} tells the two apart.
          */
         public boolean precedesJournal() {
             return hasState() && position() == 0;
         }
 
-        /** Returns the number of the object in its graph; 0 if there is no state. */
+        /** Returns the part number of the durable object itself; 0 if there is no state. */
         public long root() {
             StoredCheckpoint file = file();
             PackedObject.Image image = image();

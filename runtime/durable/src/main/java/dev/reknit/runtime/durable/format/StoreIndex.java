@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records where a store keeps each object: in checkpoint files, in {@linkplain dev.reknit.runtime.durable packs}, and
  * in the journal after the packs. Building the index changes nothing in the store, and does no work for objects that
- * are only in packs. Thread-safe once it is built.
+ * are only in packs. This class also lists the saved objects, and deletes obsolete files. A {@link Snapshot} is either
+ * kind of file. Thread-safe once it is built.
  */
 public final class StoreIndex {
     private final Store store;
@@ -70,7 +71,7 @@ public final class StoreIndex {
         Map<Long, Identity> names = packs.names(store);
         store.read(store.first(), (position, type, data) -> {
             if (position > packs.position()) {
-                passPacks(packs, names);
+                beginAfterPacks(packs, names);
             }
             JournalRecord record = JournalRecord.read(position, type, data);
             if (isPastPacks || record instanceof JournalRecord.Run || record instanceof JournalRecord.Unit) {
@@ -80,7 +81,7 @@ public final class StoreIndex {
             records.read(position, type, data.duplicate());
             directory.read(record);
         });
-        passPacks(packs, names);
+        beginAfterPacks(packs, names);
         dropRemovedFiles();
         files.owners()
                 .forEach(owner -> nameIfLogged(files.of(owner).get(0).header().number(), owner));
@@ -104,7 +105,10 @@ public final class StoreIndex {
         }
     }
 
-    private void passPacks(Packs packs, Map<Long, Identity> names) {
+    /**
+     * Drops the index of the records that the packs replace, and takes the objects' names from the packs. Runs once.
+     */
+    private void beginAfterPacks(Packs packs, Map<Long, Identity> names) {
         if (!isPastPacks && packs.position() > 0) {
             dropRemovedFiles();
             log.discardUpTo(packs.position(), any -> false);
@@ -117,6 +121,7 @@ public final class StoreIndex {
         log.removed().forEach((named, position) -> discard(files.takeBefore(Identity.of(named), position)));
     }
 
+    /** Links an id in the journal to its identity, since the record that declared it may have been pruned. */
     private void nameIfLogged(long number, Identity identity) {
         if (log.find(number) != null) {
             LoggedObject unused = log.findOrName(number, identity.name(), identity.key());
@@ -167,7 +172,7 @@ public final class StoreIndex {
                 || packed(identity) != null;
     }
 
-    /** As {@link #has}, but false for an object whose first change was declared, and then never committed. */
+    /** As {@link #has}, but false for an object that the journal only names, without a committed change. */
     public boolean hasState(Identity identity) {
         LoggedObject logged = log.find(log.numberOf(identity.name(), identity.key()));
         if ((logged != null && (logged.lastCheckpoint() != 0 || logged.entries() > 0))
@@ -281,6 +286,7 @@ public final class StoreIndex {
             for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
                 if (!each.isTombstone() && !isRemoved(each.identity(), lease.packs())) {
                     names.add(each.identity().name());
+                    // Skips all other keys of this name.
                     cursor.seek(new Identity(each.identity().name() + '\0', null));
                 }
             }
