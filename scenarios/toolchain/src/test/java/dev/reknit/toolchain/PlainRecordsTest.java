@@ -7,6 +7,7 @@ import dev.reknit.runtime.journal.WorkflowHooks;
 import java.lang.management.ManagementFactory;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;
+import java.lang.reflect.Field;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -85,6 +86,19 @@ class PlainRecordsTest {
         } finally {
             WorkflowHooks.keepOrder(before);
         }
+    }
+
+    @Test
+    void fieldsOfTheRecord_areItsComponents() throws Exception {
+        Class<?> tags = asModule(woven(), getClass().getClassLoader()).loadClass("com.acme.api.Tags");
+
+        assertThat(tags.getDeclaredFields()).extracting(Field::getName).containsExactly("ids", "texts");
+    }
+
+    @Test
+    void wovenRecord_loadsNoConstantOnWhichSpotBugsFails() throws Exception {
+        assertThat(Build.tool("javap", "-p", "-c", woven().classes.resolve("com/acme/api/Tags.class")))
+                .doesNotContain("// MethodType ", "// MethodHandle ", "// Dynamic ");
     }
 
     @Test

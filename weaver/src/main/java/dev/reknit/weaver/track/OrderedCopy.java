@@ -1,10 +1,13 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.model.Marks;
-import java.lang.invoke.MethodHandle;
+import java.lang.invoke.CallSite;
+import java.lang.invoke.ConstantCallSite;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.util.Set;
 import net.bytebuddy.jar.asm.ClassVisitor;
+import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -13,87 +16,83 @@ import net.bytebuddy.jar.asm.Type;
 /**
  * Writes the method that replaces {@code Set.copyOf} or {@code Map.copyOf} in the constructors of a record. Clients
  * without Reknit may use the record too. So the method looks the runtime up by name, once, and neither the module
- * system nor a tool such as {@code jdeps} sees a dependency:
+ * system nor a tool such as {@code jdeps} sees a dependency. A call site holds the result, because mappers expect the
+ * fields of a record to be its components. Its bootstrap method is:
  *
  * <pre>{@code
- * Object hook = reknit$copyOf$Set;
- * if (hook == null) {
- *     try {
- *         hook = publicLookup().findStatic(Class.forName(HOOKS, false, loader), "copyOf", type);
- *     } catch (ReflectiveOperationException absent) {
- *         hook = "";
- *     }
- *     reknit$copyOf$Set = hook;
+ * MethodHandle copy;
+ * try {
+ *     copy = publicLookup().findStatic(Class.forName(HOOKS, false, loader), name, type);
+ * } catch (ReflectiveOperationException absent) {
+ *     copy = publicLookup().findStatic(type.returnType(), name, type);
  * }
- * return hook instanceof MethodHandle handle ? (Set) handle.invokeExact(source) : Set.copyOf(source);
+ * return new ConstantCallSite(copy);
  * }</pre>
  */
 final class OrderedCopy {
-    private static final String OBJECT = Type.getDescriptor(Object.class);
-    private static final String HANDLE = Type.getInternalName(MethodHandle.class);
-    private static final String ABSENT = Type.getInternalName(ReflectiveOperationException.class);
+    private static final int ACCESS = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
+    private static final String SITE = Type.getInternalName(ConstantCallSite.class);
+    private static final String LINK = Marks.COPY_OF + "$link";
+    private static final String LINK_TYPE = MethodType.methodType(
+                    CallSite.class, MethodHandles.Lookup.class, String.class, MethodType.class)
+            .descriptorString();
 
     private OrderedCopy() {}
 
-    /** Adds the method and its field to a record, given the interface and the descriptor of the JDK's method. */
-    static void write(ClassVisitor to, String record, String owner, String descriptor) {
-        int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
-        String field = Marks.COPY_OF + "$" + owner.substring(owner.lastIndexOf('/') + 1);
-        to.visitField(access, field, OBJECT, null, null).visitEnd();
-        MethodVisitor code = to.visitMethod(access, Marks.COPY_OF, descriptor, null, null);
-        Label linked = new Label();
-        Label plain = new Label();
-        code.visitCode();
-        code.visitFieldInsn(Opcodes.GETSTATIC, record, field, OBJECT);
-        code.visitInsn(Opcodes.DUP);
-        code.visitJumpInsn(Opcodes.IFNONNULL, linked);
-        code.visitInsn(Opcodes.POP);
-        lookUp(code, record, descriptor);
-        code.visitInsn(Opcodes.DUP);
-        code.visitFieldInsn(Opcodes.PUTSTATIC, record, field, OBJECT);
-        target(code, linked, Object.class);
-        code.visitInsn(Opcodes.DUP);
-        code.visitTypeInsn(Opcodes.INSTANCEOF, HANDLE);
-        code.visitJumpInsn(Opcodes.IFEQ, plain);
-        code.visitTypeInsn(Opcodes.CHECKCAST, HANDLE);
-        code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, HANDLE, "invokeExact", descriptor, false);
-        code.visitInsn(Opcodes.ARETURN);
-        target(code, plain, Object.class);
-        code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, owner, "copyOf", descriptor, true);
-        code.visitInsn(Opcodes.ARETURN);
-        code.visitMaxs(4, 1);
-        code.visitEnd();
+    /** Adds a method to a record for each descriptor of a {@code copyOf} method that it calls. */
+    static void write(ClassVisitor to, String record, Set<String> descriptors) {
+        Handle link = new Handle(Opcodes.H_INVOKESTATIC, record, LINK, LINK_TYPE, false);
+        for (String each : descriptors) {
+            MethodVisitor code = to.visitMethod(ACCESS, Marks.COPY_OF, each, null, null);
+            code.visitCode();
+            code.visitVarInsn(Opcodes.ALOAD, 0);
+            code.visitInvokeDynamicInsn("copyOf", each, link);
+            code.visitInsn(Opcodes.ARETURN);
+            code.visitMaxs(1, 1);
+            code.visitEnd();
+        }
+        writeLink(to.visitMethod(ACCESS, LINK, LINK_TYPE, null, null), record);
     }
 
-    /** Pushes the handle of the runtime's method, or a string if there is none. */
-    private static void lookUp(MethodVisitor code, String record, String descriptor) {
+    private static void writeLink(MethodVisitor code, String record) {
         Label start = new Label();
         Label absent = new Label();
-        Label end = new Label();
-        code.visitTryCatchBlock(start, absent, absent, ABSENT);
+        String failure = Type.getInternalName(ReflectiveOperationException.class);
+        code.visitCode();
+        code.visitTryCatchBlock(start, absent, absent, failure);
         code.visitLabel(start);
-        call(code, Opcodes.INVOKESTATIC, MethodHandles.class, "publicLookup");
+        beginSite(code);
         code.visitLdcInsn(Marks.WORKFLOW_HOOKS.replace('/', '.'));
         code.visitInsn(Opcodes.ICONST_0);
         code.visitLdcInsn(Type.getObjectType(record));
         call(code, Opcodes.INVOKEVIRTUAL, Class.class, "getClassLoader");
         call(code, Opcodes.INVOKESTATIC, Class.class, "forName", String.class, boolean.class, ClassLoader.class);
-        code.visitLdcInsn("copyOf");
-        code.visitLdcInsn(Type.getMethodType(descriptor));
-        Class<?>[] parameters = {Class.class, String.class, MethodType.class};
-        call(code, Opcodes.INVOKEVIRTUAL, MethodHandles.Lookup.class, "findStatic", parameters);
-        code.visitJumpInsn(Opcodes.GOTO, end);
-        target(code, absent, ReflectiveOperationException.class);
+        returnSite(code);
+        code.visitLabel(absent);
+        code.visitFrame(Opcodes.F_SAME1, 0, null, 1, new Object[] {failure});
         code.visitInsn(Opcodes.POP);
-        code.visitLdcInsn("");
-        target(code, end, Object.class);
+        beginSite(code);
+        code.visitVarInsn(Opcodes.ALOAD, 2);
+        call(code, Opcodes.INVOKEVIRTUAL, MethodType.class, "returnType");
+        returnSite(code);
+        code.visitMaxs(6, 3);
+        code.visitEnd();
     }
 
-    private static void target(MethodVisitor code, Label label, Class<?> onStack) {
-        code.visitLabel(label);
-        code.visitFrame(Opcodes.F_SAME1, 0, null, 1, new Object[] {Type.getInternalName(onStack)});
+    private static void beginSite(MethodVisitor code) {
+        code.visitTypeInsn(Opcodes.NEW, SITE);
+        code.visitInsn(Opcodes.DUP);
+        call(code, Opcodes.INVOKESTATIC, MethodHandles.class, "publicLookup");
+    }
+
+    /** Completes the call site with the method of the class on the stack. */
+    private static void returnSite(MethodVisitor code) {
+        code.visitVarInsn(Opcodes.ALOAD, 1);
+        code.visitVarInsn(Opcodes.ALOAD, 2);
+        Class<?>[] parameters = {Class.class, String.class, MethodType.class};
+        call(code, Opcodes.INVOKEVIRTUAL, MethodHandles.Lookup.class, "findStatic", parameters);
+        code.visitMethodInsn(Opcodes.INVOKESPECIAL, SITE, "<init>", "(Ljava/lang/invoke/MethodHandle;)V", false);
+        code.visitInsn(Opcodes.ARETURN);
     }
 
     private static void call(MethodVisitor code, int opcode, Class<?> owner, String name, Class<?>... parameters) {

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
@@ -38,8 +38,8 @@ public final class WorkflowRewriter extends ClassVisitor {
 
     private final Map<String, Boolean> steps = new HashMap<>();
 
-    /** The JDK interface of each {@code copyOf} method that a constructor calls, by the descriptor. */
-    private final Map<String, String> copies = new TreeMap<>();
+    /** The descriptors of the {@code copyOf} methods that a constructor calls. */
+    private final Set<String> copies = new TreeSet<>();
 
     private boolean changed;
 
@@ -108,7 +108,9 @@ public final class WorkflowRewriter extends ClassVisitor {
 
     @Override
     public void visitEnd() {
-        copies.forEach((descriptor, owner) -> OrderedCopy.write(cv, type.name(), owner, descriptor));
+        if (!copies.isEmpty()) {
+            OrderedCopy.write(cv, type.name(), copies);
+        }
         String patches = ConstantPatches.of(type, index);
         if (!patches.isEmpty()) {
             int access = (type.isInterface() ? Opcodes.ACC_PUBLIC : Opcodes.ACC_PRIVATE)
@@ -155,7 +157,7 @@ public final class WorkflowRewriter extends ClassVisitor {
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             if (ordersCopies && isCopy(owner, name)) {
                 super.visitMethodInsn(opcode, type.name(), Marks.COPY_OF, descriptor, false);
-                copies.put(descriptor, owner);
+                copies.add(descriptor);
                 changed = true;
                 return;
             }
