@@ -4,7 +4,6 @@ import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -197,8 +196,13 @@ public final class SyntheticAnnotation implements InvocationHandler {
     /** Returns the value of an attribute. */
     public static Object read(Method attribute, Annotation of) {
         try {
-            return attribute.invoke(of);
-        } catch (IllegalAccessException | InvocationTargetException unreadable) {
+            // Since JDK 18, a reflective call generates classes for its method handle, which no AOT cache holds.
+            return of instanceof Proxy && attribute.getDeclaringClass().isInstance(of)
+                    ? Proxy.getInvocationHandler(of).invoke(of, attribute, null)
+                    : attribute.invoke(of);
+        } catch (Error fatal) {
+            throw fatal;
+        } catch (Throwable unreadable) {
             throw new IllegalArgumentException(
                     "@" + of.annotationType().getSimpleName() + "." + attribute.getName() + " cannot be read",
                     unreadable);
