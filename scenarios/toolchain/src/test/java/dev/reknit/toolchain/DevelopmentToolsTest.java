@@ -21,7 +21,6 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.weaver.model.ClassModelReader;
-import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -173,8 +172,9 @@ class DevelopmentToolsTest {
         }
     }
 
+    /** SpotBugs would report a copy that matches nothing as unnecessary, or else the same suppression on the class. */
     @Test
-    void spotBugsSuppression_accompaniesTheCode() throws Exception {
+    void spotBugsSuppression_isNotCopied() throws Exception {
         Build build = new Build(folder, Map.of("Text", """
                 package edu.umd.cs.findbugs.annotations;
                 @interface SuppressFBWarnings { String[] value(); }
@@ -190,15 +190,9 @@ class DevelopmentToolsTest {
         byte[] woven = Files.readAllBytes(build.classes.resolve("edu/umd/cs/findbugs/annotations/Text.class"));
 
         assertThat(ClassModelReader.whole(woven).methods())
-                .filteredOn(
-                        each -> each.annotation(Marks.SUPPRESSION).toString().contains("DM_DEFAULT_ENCODING"))
+                .filteredOn(each -> each.annotations().toString().contains("DM_DEFAULT_ENCODING"))
                 .extracting(MethodModel::name)
-                .containsOnly("read", "reknit$read", "write", "reknit$write", "reknit$scoped$write");
-        assertThat(ClassModelReader.whole(woven).methods())
-                .filteredOn(each -> each.annotations().toString().contains("EI_EXPOSE_REP2"))
-                .as("methods in which SpotBugs would report an unnecessary suppression, unless they are generated")
-                .isNotEmpty()
-                .allMatch(each -> each.annotations().toString().contains("/Generated;"));
+                .containsOnly("read", "write");
     }
 
     @Test

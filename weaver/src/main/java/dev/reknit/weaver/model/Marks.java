@@ -14,9 +14,6 @@ public final class Marks {
     /** The descriptor of the {@code @Redundant} annotation, which on a class gives each instance replicas. */
     public static final String REDUNDANT = "Ldev/reknit/Redundant;";
 
-    /** The descriptor of SpotBugs' annotation, which must accompany a method's code when that is moved or copied. */
-    public static final String SUPPRESSION = "Ledu/umd/cs/findbugs/annotations/SuppressFBWarnings;";
-
     /** The descriptor of the annotation that stands for four policies. */
     public static final String RESILIENT = "Ldev/reknit/preset/Resilient;";
 

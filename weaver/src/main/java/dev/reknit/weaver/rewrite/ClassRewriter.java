@@ -1,7 +1,6 @@
 package dev.reknit.weaver.rewrite;
 
 import dev.reknit.weaver.check.replay.JournalChoice;
-import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -306,10 +305,6 @@ public final class ClassRewriter extends ClassVisitor {
             middle.visitEnd();
         } else {
             WrittenGuards.write(method, body);
-        }
-        AnnotationModel suppression = model.annotation(Marks.SUPPRESSION).orElse(null);
-        if (suppression != null) {
-            Suppressions.copy(suppression, body);
         }
         if (method.isWorkflow()) {
             handled.putIfAbsent(model.name(), new TreeSet<>());

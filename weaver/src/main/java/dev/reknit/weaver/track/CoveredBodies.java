@@ -1,11 +1,9 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.runtime.Generated;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.Set;
 import java.util.stream.Collectors;
-import net.bytebuddy.jar.asm.AnnotationVisitor;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
@@ -44,15 +42,7 @@ public final class CoveredBodies extends ClassVisitor {
     @Override
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
-        if (!bodies.contains(name + descriptor)) {
-            return super.visitMethod(access, name, descriptor, signature, exceptions);
-        }
-        int flags = access & ~Opcodes.ACC_SYNTHETIC;
-        return new MethodVisitor(api, super.visitMethod(flags, name, descriptor, signature, exceptions)) {
-            @Override
-            public @Nullable AnnotationVisitor visitAnnotation(String type, boolean visible) {
-                return type.equals(Generated.class.descriptorString()) ? null : super.visitAnnotation(type, visible);
-            }
-        };
+        int flags = bodies.contains(name + descriptor) ? access & ~Opcodes.ACC_SYNTHETIC : access;
+        return super.visitMethod(flags, name, descriptor, signature, exceptions);
     }
 }

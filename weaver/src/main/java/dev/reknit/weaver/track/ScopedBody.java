@@ -1,8 +1,6 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.runtime.Generated;
 import dev.reknit.weaver.model.ClassFileException;
-import dev.reknit.weaver.model.Marks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a method's code into the code of a method that takes the undo log as its first parameter, shifting the other
- * local variables up by one. Annotations, parameter names and attributes are dropped, except for
- * {@link Marks#SUPPRESSION}. Expects expanded frames.
+ * local variables up by one. Annotations, parameter names and attributes are dropped. Expects expanded frames.
  */
 final class ScopedBody extends MethodVisitor {
     private final int log;
@@ -82,12 +79,7 @@ final class ScopedBody extends MethodVisitor {
 
     @Override
     public @Nullable AnnotationVisitor visitAnnotation(String descriptor, boolean visible) {
-        if (!descriptor.equals(Marks.SUPPRESSION)) {
-            return null;
-        }
-        // SpotBugs reports a suppression that matches nothing, except in generated code.
-        super.visitAnnotation(Generated.class.descriptorString(), false).visitEnd();
-        return super.visitAnnotation(descriptor, visible);
+        return null;
     }
 
     @Override
