@@ -5,7 +5,7 @@ import dev.reknit.cluster.internal.protocol.Peer;
 import dev.reknit.cluster.internal.protocol.Report;
 import dev.reknit.cluster.internal.protocol.Wire;
 import dev.reknit.runtime.internal.FileOperations;
-import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.internal.OperatingSystem;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.FileOutputStream;
@@ -169,9 +169,14 @@ public final class MemberFolder implements AutoCloseable {
         fsyncFolderOf(file);
     }
 
-    /** Fsyncs the folder that contains a file. */
+    /** Fsyncs the folder that contains a file. Fails if that is unsupported, since a member could forget its vote. */
     public static void fsyncFolderOf(Path file) throws IOException {
-        SharedFiles.sync(file.toAbsolutePath().resolveSibling(""));
+        if (OperatingSystem.IS_WINDOWS) {
+            return; // Windows cannot open folders; its file systems journal the entries.
+        }
+        try (FileChannel parent = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
+            parent.force(true);
+        }
     }
 
     @Override
