@@ -33,6 +33,9 @@ final class LockWaits {
 
     private volatile long activeUntil = System.nanoTime();
 
+    /** Whether the user may run PL/pgSQL; null until that is needed. */
+    private volatile @Nullable Boolean mayRunBlocks;
+
     /** Notes the failure of an attempt. Call it before the connection is replaced. */
     void failed(Throwable failure, long deadline) {
         long now = System.nanoTime();
@@ -59,8 +62,8 @@ final class LockWaits {
      * Returns a connection whose prepared statements send the limit in their own round trip. In auto-commit mode, both
      * then share a transaction. These statements do not support JDBC batches.
      */
-    Connection limitStatements(Connection connection, Dialect dialect, long deadline) {
-        if (!isActive(dialect)) {
+    Connection limitStatements(Connection connection, Dialect dialect, long deadline) throws SQLException {
+        if (!isActive(dialect) || (connection.getAutoCommit() && !mayRunBlocks(connection))) {
             return connection;
         }
         return proxy(Connection.class, (self, method, arguments) -> {
@@ -70,6 +73,16 @@ final class LockWaits {
             }
             return invoke(connection, method, arguments);
         });
+    }
+
+    private boolean mayRunBlocks(Connection connection) throws SQLException {
+        Boolean known = mayRunBlocks;
+        if (known == null) {
+            String sql = "select 1 from pg_language where lanname = 'plpgsql' and has_language_privilege(oid, 'usage')";
+            known = !Sql.run(connection, sql).isEmpty();
+            mayRunBlocks = known;
+        }
+        return known;
     }
 
     private boolean isActive(Dialect dialect) {

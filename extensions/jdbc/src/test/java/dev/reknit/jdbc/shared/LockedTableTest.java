@@ -189,6 +189,24 @@ class LockedTableTest {
         }
     }
 
+    @Test
+    void userWithoutPlpgsql_resumesAfterATimeout() throws Exception {
+        Sql.execute(observer, "create role restricted; revoke usage on language plpgsql from public");
+        Sql.execute(observer, "grant usage on schema " + observer.getSchema() + " to restricted");
+        Sql.execute(observer, "grant all on counter to restricted");
+        pool.setConnectionInitSql("set role restricted");
+        try (Database database = connected()) {
+            Sql.execute(locker, "lock table counter");
+            assertThatThrownBy(() -> database.once(ATTEMPT_MILLIS).execute(INCREMENT))
+                    .isInstanceOf(IOException.class);
+            locker.rollback();
+
+            for (Write each : Write.values()) {
+                assertThat(each.run(database)).isOne();
+            }
+        }
+    }
+
     /** The probes of an unavailable store and the advice on prepared transactions depend on this type. */
     @Test
     void waitThatTheServerEnds_isATimeoutOnlyNearTheDeadline() throws Exception {
