@@ -61,17 +61,19 @@ public class CachingAuction implements Auction {
         }
     }
 
-    static final class WithFinalList extends Lot {
+    static final class WithValidFlag extends Lot {
         final transient List<Long> top = new ArrayList<>();
+        transient boolean valid;
 
         @Override
         boolean isCached() {
-            return !top.isEmpty();
+            return valid;
         }
 
         @Override
         void fill(Bid best) {
             top.add(0, best.amount);
+            valid = true;
         }
 
         @Override
@@ -80,45 +82,17 @@ public class CachingAuction implements Auction {
         }
     }
 
-    static final class WithInitializedList extends Lot {
-        transient List<Long> top = new ArrayList<>();
-
-        @Override
-        boolean isCached() {
-            return !top.isEmpty();
-        }
+    static final class WithBuffer extends WithListeners {
+        transient StringBuilder buffer;
 
         @Override
         void fill(Bid best) {
-            top = List.of(best.amount);
-        }
-
-        @Override
-        long cached() {
-            return top.get(0);
+            super.fill(best);
+            buffer = new StringBuilder().append(best.amount);
         }
     }
 
-    static final class WithPart extends Lot {
-        transient Bid top;
-
-        @Override
-        boolean isCached() {
-            return top != null;
-        }
-
-        @Override
-        void fill(Bid best) {
-            top = best;
-        }
-
-        @Override
-        long cached() {
-            return top.amount;
-        }
-    }
-
-    static final class WithListeners extends Lot {
+    static class WithListeners extends Lot {
         final transient ReentrantLock lock = new ReentrantLock();
         final transient List<Runnable> listeners = new ArrayList<>();
         transient Long top;
@@ -155,12 +129,19 @@ public class CachingAuction implements Auction {
                     lots.size(),
                     switch (cache) {
                         case LIST_AND_FLAG -> new WithList();
-                        case FINAL_LIST_AND_FLAG -> new WithFinalList();
-                        case INITIALIZED_LIST_AND_FLAG -> new WithInitializedList();
-                        case PART_AND_FLAG -> new WithPart();
+                        case LIST_AND_VALID_FLAG -> new WithValidFlag();
+                        case VALUE_AND_BUFFER -> new WithBuffer();
                         case VALUE_AND_LISTENERS -> new WithListeners();
                     });
         }
+    }
+
+    @Override
+    public Runnable opener() {
+        Map<Integer, Lot> live = lots;
+        Lot lot = new WithListeners();
+        lot.bids.add(new Bid(10));
+        return () -> live.put(live.size(), lot);
     }
 
     @Override

@@ -173,15 +173,22 @@ final class ConstructedState {
             boolean isRebuilt = isRebuilt(self.getClass()) || saved.stream().anyMatch(ConstructedState::isRebuilt);
             Set<Object> restored = Collections.newSetFromMap(new IdentityHashMap<>());
             captured.forEach(each -> restored.add(each.holder));
-            CachingParts.of(state, self).forEach(part -> {
+            Consumer<Object> reset = part -> {
                 UnsavedFields fields = UnsavedFields.of(part.getClass());
                 if (isRebuilt && !restored.contains(part)) {
                     fields.reportAll(toStale); // Only a recovery would set them again.
-                } else if (!restored.contains(part) && fields.canResetAll(part, types)) {
+                } else if (!restored.contains(part)) {
+                    fields.dropCollectionBesideFlag(part, types, isPart);
                     resetValues(part, fields);
                 }
                 fields.reportMutable(part, isPart, toStale);
-            });
+            };
+            if (state.pending().hasUnlogged() || state.pending().mayHaveNewParts()) {
+                // No record shows the parts that were added outside of calls.
+                allParts(self).stream().filter(each -> each != self).forEach(reset);
+            } else {
+                CachingParts.of(state, self).forEach(reset);
+            }
         }
         stale.forEach(each -> notReset.accept(UnsavedFields.name(each)));
     }

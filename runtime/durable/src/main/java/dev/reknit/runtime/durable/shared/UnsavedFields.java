@@ -16,18 +16,13 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +45,6 @@ final class UnsavedFields {
 
     /** The transient fields that are not declared {@code @Ephemeral}. */
     private final List<Field> reportable = new ArrayList<>();
-
-    /** Those of them that cannot be a cache, since their type lets nothing be read. */
-    private final List<Field> writeOnly = new ArrayList<>(0);
 
     private final List<Field> savedFinals = new ArrayList<>();
 
@@ -85,9 +77,6 @@ final class UnsavedFields {
             }
             if (mayBeCache(field)) {
                 reportable.add(field);
-                if (isWriteOnly(field)) {
-                    writeOnly.add(field);
-                }
             }
         }
     }
@@ -134,64 +123,30 @@ final class UnsavedFields {
     }
 
     /**
-     * Returns whether {@link #resetValues} leaves no cached data in a part. Otherwise it could clear a flag that marks
-     * such data as outdated. A rollback asks this of each part, so the loops avoid iterators and boxing.
+     * Drops a lazily created collection of values or parts if the only other transient field is a flag that is about to
+     * be reset. The flag may mark that collection as outdated. The part is then as a recovery would create it.
      */
-    boolean canResetAll(Object part, StateTypes types) {
-        for (int i = 0; i < reportable.size(); i++) {
-            Field field = reportable.get(i);
-            Object value = field.getType().isPrimitive() ? null : Instances.get(field, part);
-            if (value == null || InstanceLock.isDurable(value) || isListener(field, value)) {
-                continue;
-            }
-            Object initial = initialValues(types)[i];
-            boolean isClean;
-            if (Modifier.isFinal(field.getModifiers())) {
-                isClean = isEmpty(value) || CopyRules.isStable(value) || ResultKinds.isValue(value, part);
-            } else if (ResultKinds.isValue(initial, part)) {
-                isClean = ResultKinds.isValue(value, part);
-            } else {
-                isClean = CopyRules.isStable(initial) ? !ResultKinds.isValue(value, part) : isEmpty(value);
-            }
-            if (!isClean) {
-                return false;
-            }
+    void dropCollectionBesideFlag(Object part, StateTypes types, Predicate<Object> isPart) {
+        if (reportable.size() != 2) {
+            return;
         }
-        return true;
-    }
-
-    private boolean isListener(Field field, Object value) {
-        return value.getClass().isHidden() || writeOnly.contains(field);
-    }
-
-    private static boolean isWriteOnly(Field field) {
-        try {
-            return isWriteOnly(field.getGenericType());
-        } catch (TypeNotPresentException | LinkageError optionalDependency) {
-            return false;
+        int flag = reportable.get(0).getType() == boolean.class ? 0 : 1;
+        Field other = reportable.get(1 - flag);
+        if (Instances.get(other, part) instanceof Collection<?> elements
+                && Instances.get(reportable.get(flag), part) instanceof Boolean value
+                && !value.equals(initialValues(types)[flag])
+                && initialValues(types)[1 - flag] == null
+                && resettable.containsAll(reportable)
+                && elements.stream().allMatch(each -> isData(each, part, isPart))) {
+            Instances.set(other, part, null);
         }
     }
 
-    /** Returns whether a type is an interface whose methods return nothing, or a collection of such objects. */
-    private static boolean isWriteOnly(Type type) {
-        if (type instanceof ParameterizedType generic) {
-            boolean isCollection = Collection.class.isAssignableFrom((Class<?>) generic.getRawType());
-            return isWriteOnly(isCollection ? generic.getActualTypeArguments()[0] : generic.getRawType());
-        }
-        return type instanceof Class<?> plain
-                && plain.isInterface()
-                && Stream.of(plain.getMethods())
-                        .filter(each -> Modifier.isAbstract(each.getModifiers()))
-                        .map(Method::getReturnType)
-                        .distinct()
-                        .toList()
-                        .equals(List.of(void.class));
-    }
-
-    private static boolean isEmpty(Object value) {
-        return (value instanceof Collection<?> elements && elements.isEmpty())
-                || (value instanceof Map<?, ?> map && map.isEmpty())
-                || (value instanceof CharSequence text && text.isEmpty());
+    private static boolean isData(@Nullable Object element, Object part, Predicate<Object> isPart) {
+        return element == null
+                || (!InstanceLock.isDurable(element)
+                        && !element.getClass().isHidden()
+                        && (ResultKinds.isValue(element, part) || isPart.test(element)));
     }
 
     /** Gives the transient fields that hold immutable values those of a recovered part. */
