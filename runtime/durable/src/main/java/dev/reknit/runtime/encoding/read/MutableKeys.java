@@ -4,6 +4,7 @@ import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.CopyRules;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -74,21 +75,28 @@ final class MutableKeys {
 
     /** Declines the patches since the last call if a table no longer finds all its keys. */
     void verify() {
-        boolean isNeeded =
-                mayHaveMoved || hashes.entrySet().stream().anyMatch(each -> hash(each.getKey()) != each.getValue());
-        mayHaveMoved = false;
+        Set<Class<?>> rehashed = new HashSet<>(0);
+        hashes.forEach((part, hash) -> {
+            if (hash(part) != hash) {
+                rehashed.add(part.getClass());
+            }
+        });
         hashes.clear();
-        if (isNeeded) {
-            tables.values().removeIf(each -> !verify(each));
+        if (mayHaveMoved || !rehashed.isEmpty()) {
+            tables.values().removeIf(each -> !verify(each, rehashed));
         }
+        mayHaveMoved = false;
     }
 
     /** Returns false at the first key that cannot move, so that a table of strings costs nothing. */
-    private static boolean verify(Object table) {
+    private boolean verify(Object table, Set<Class<?>> rehashed) {
         Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
         for (Object each : keys) {
             if (each != null && (CopyRules.isStable(each) || !HAS_HASH_CODE.get(each.getClass()))) {
                 return false;
+            }
+            if (each != null && !mayHaveMoved && !rehashed.contains(each.getClass())) {
+                return true;
             }
             if (!keys.contains(each)) {
                 throw PatchEntries.declined("a key whose hash code has changed");

@@ -50,6 +50,8 @@ final class PatchEntries {
     private final InstanceLock lock;
     private final ReturnedCollections returned;
     private final Consumer<Object> changed;
+    private boolean copiesCollection;
+    private boolean changesSharedPart;
     private final StoredGraph stored;
     private final Slots slots;
     private final StateReader reader;
@@ -118,6 +120,9 @@ final class PatchEntries {
             }
         }
         bind(whole);
+        if (changesSharedPart && copiesCollection && !returned.isAnyReplaced()) {
+            throw declined("changes of a part that another object may hold"); // A reload gives each holder its own.
+        }
 
         Object unused = ApplicationCode.run(() -> {
             for (int slot = 0; slot < whole; slot++) {
@@ -141,6 +146,13 @@ final class PatchEntries {
 
     // ---- before any object changes
 
+    private Object toChange(Object object) {
+        Object target = graph.toChange(object, returned);
+        copiesCollection |= target != object;
+        changesSharedPart |= object.getClass().isArray() || table.keeper().sharesWithOthers(object);
+        return target;
+    }
+
     private boolean isRefilled(int slot) {
         return slots.number(slot) <= last && !stored.typeOf(slot).descriptor.isFixed();
     }
@@ -157,7 +169,7 @@ final class PatchEntries {
                 whole.putBytes(in.bytes, start, in.at - start);
             } else if (!body.atEnd()) {
                 byte kind = in.bytes[body.at] < EditEntries.EDITS ? EditEntries.STORED_KEYS : body.one();
-                takeChange(graph.toChange(live(number), returned), number, kind, body, whole);
+                takeChange(toChange(live(number)), number, kind, body, whole);
             }
         }
         return Arrays.copyOf(whole.bytes(), whole.length());
@@ -223,7 +235,7 @@ final class PatchEntries {
         if (!serializer.descriptor().equals(type) || (!type.isFixed() && !isRefillable)) {
             throw declined("a new state of a " + type.name());
         }
-        loader.bindLive(slot, type.isFixed() ? object : graph.toChange(object, returned));
+        loader.bindLive(slot, type.isFixed() ? object : toChange(object));
     }
 
     // ---- direct changes
