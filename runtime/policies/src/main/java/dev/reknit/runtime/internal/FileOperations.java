@@ -36,7 +36,8 @@ public final class FileOperations {
     /** Atomically renames a file or folder, and replaces a file that has the new name. */
     public static void rename(Path from, Path to) throws IOException {
         clearReadOnly(to);
-        retryWhileInUse(to, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
+        retryWhileInUse(
+                to, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
     }
 
     /** As {@link Files#delete}. */
