@@ -30,7 +30,7 @@ class NativePathsTest {
 
     @BeforeEach
     void createFiles() throws IOException {
-        data = folder.resolve("private/data");
+        data = folder.toRealPath().resolve("private/data");
         backups = folder.resolve("backups");
         Files.createDirectories(data.resolve("conf"));
         for (String each : FILES) {
@@ -60,14 +60,6 @@ class NativePathsTest {
     void absoluteExclusionInAnotherCase_applies() {
         assertThat(excludedBy(data.resolve("conf/keys").toString().toUpperCase(Locale.ROOT)))
                 .containsExactly("conf/keys");
-    }
-
-    @Test
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Creating a symbolic link needs a privilege")
-    void exclusionBelowALink_applies() throws IOException {
-        data = Files.createSymbolicLink(folder.resolve("var"), data.getParent()).resolve("data");
-
-        assertThat(excludedBy(data + "/conf/keys")).containsExactly("conf/keys");
     }
 
     @Test

@@ -2,9 +2,7 @@ package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.internal.OperatingSystem;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.LinkedHashSet;
@@ -49,37 +47,18 @@ final class Exclusions {
         return List.copyOf(all);
     }
 
-    /** Returns the part of a pattern that follows a path to the source folder; null if it begins with no such path. */
+    /**
+     * Returns the part of a pattern that follows the source folder's path; null if it does not begin with that path.
+     * Links are not resolved: even if {@code /app} leads to the source, {@code /app/config} may mean a path within it.
+     */
     private static @Nullable String within(Path root, String pattern) {
         String folder = root.toString().replace(File.separatorChar, '/') + "/";
         String absolute = pattern.startsWith("/") || (OperatingSystem.IS_WINDOWS && pattern.matches("[A-Za-z]:/.*"))
                 ? pattern
                 : Path.of("").toAbsolutePath().toString().replace(File.separatorChar, '/') + "/" + pattern;
-        if (absolute.startsWith(folder)) {
-            return absolute.substring(folder.length());
-        }
-        // The path may lead through a link, or differ in case.
-        for (int slash = absolute.indexOf('/', 1); slash > 0; slash = absolute.indexOf('/', slash + 1)) {
-            try {
-                if (Files.isSameFile(FileNames.path(absolute.substring(0, slash + 1)), root)) {
-                    // If /app is a link to a source that has a folder app, /app/config stays a path in that folder.
-                    String prefix = pattern.substring(0, Math.max(0, slash - (absolute.length() - pattern.length())));
-                    return isFolderIn(root, prefix) ? null : absolute.substring(slash + 1);
-                }
-            } catch (IOException | IllegalArgumentException noFolder) {
-                // A longer prefix may still be valid, as in //server/share.
-            }
-        }
-        return null;
-    }
-
-    private static boolean isFolderIn(Path root, String path) {
-        try {
-            Path inner = root.resolve(FileNames.path("./" + path));
-            return Files.isDirectory(inner) && !Files.isSameFile(inner, root);
-        } catch (IOException | IllegalArgumentException noFolder) {
-            return false;
-        }
+        return absolute.regionMatches(OperatingSystem.IS_WINDOWS, 0, folder, 0, folder.length())
+                ? absolute.substring(folder.length())
+                : null;
     }
 
     /**

@@ -11,18 +11,16 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A pattern that begins with the path of a link to the source. */
+/** A pattern that begins with the path of a link to the source is a path within the source. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Creating a symbolic link needs a privilege")
 class LinkedExclusionsTest {
     @Test
-    void link_isFollowedUnlessTheSourceHasAFolderOfThatPath(@TempDir Path folder) throws IOException {
+    void pattern_excludesNothingThroughTheLink(@TempDir Path folder) throws IOException {
         Path source = Files.createDirectory(folder.resolve("release")).toRealPath();
         Path link = Files.createSymbolicLink(folder.resolve("app"), source);
-        List<String> patterns = List.of(link + "/config");
-        assertThat(Exclusions.from(source, patterns)).contains("/config");
 
-        Files.createDirectories(Path.of(source + link.toString()));
-
-        assertThat(Exclusions.from(source, patterns)).isEqualTo(patterns);
+        assertThat(Exclusions.matching(Exclusions.from(source, List.of(link + "/*"))))
+                .rejects("orders")
+                .accepts(link.toString().substring(1) + "/cache");
     }
 }
