@@ -185,6 +185,11 @@ final class Batch {
         return buffer.limit(to).position(from);
     }
 
+    /** Returns again all bytes that {@link #cut} has returned. */
+    ByteBuffer rewind() {
+        return buffer.rewind();
+    }
+
     /** Returns the number of the last record that {@link #cut} has returned. */
     long written() {
         return written;

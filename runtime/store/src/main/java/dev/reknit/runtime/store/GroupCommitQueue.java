@@ -75,8 +75,14 @@ final class GroupCommitQueue {
     /** Whether a batch is being committed. Whoever has set this flag may use the state of the {@link LogWriter}. */
     private volatile boolean inFlight;
 
-    /** The caller that has claimed a batch, until it has {@linkplain #claimed fetched} the batch. */
+    /** The caller that has claimed the batch in flight. */
     private volatile @Nullable Thread claimant;
+
+    /** The claimed batch, until it is {@linkplain #claimed fetched}. Used only by the claimant. */
+    private @Nullable Batch claimed;
+
+    /** Why the claimant has left the batch in flight to the writer. */
+    private volatile @Nullable Throwable claimFailure;
 
     /** The shortest delay in the batch. A later record with an equal or longer delay cannot advance the deadline. */
     @GuardedBy("lock")
@@ -183,6 +189,7 @@ final class GroupCommitQueue {
             hastenBy(0);
         } else {
             swap();
+            claimed = other;
             claimant = Thread.currentThread();
         }
     }
@@ -193,33 +200,50 @@ final class GroupCommitQueue {
         if (claimant != Thread.currentThread()) {
             return null;
         }
-        claimant = null;
-        lock();
-        try {
-            return other;
-        } finally {
-            lock.unlock();
-        }
+        Batch batch = claimed;
+        claimed = null;
+        return batch;
     }
 
     /** Ends the commit of a batch that the writer has taken, without the lock, for which the woken callers contend. */
     void finishTaken() {
+        claimFailure = null;
         inFlight = false;
     }
 
-    /** Ends the commit of a claimed batch. After a failure, the queue is closed, and its records are never written. */
-    void finishClaimed(boolean succeeded) {
+    /** Ends the successful commit of a claimed batch. */
+    void finishClaimed() {
         lock();
         try {
+            claimant = null;
             inFlight = false;
-            if (!succeeded) {
-                untaken = filling.next();
-                fail();
-            }
             wakeWriterBy(closed ? 0 : due);
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Leaves a claimed batch in flight, for the writer to {@link #take}. */
+    void abandonClaimed(Throwable cause) {
+        while (!lock.tryLock()) {
+            // Parking could fail for the same cause: the heap is exhausted, or this thread must not block.
+        }
+        try {
+            if (claimant == Thread.currentThread()) {
+                claimant = null;
+                claimFailure = cause;
+                alarm = 0;
+                work.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns why a caller has abandoned the batch that the writer has taken; null for any other batch. */
+    @Nullable
+    Throwable claimFailure() {
+        return claimFailure;
     }
 
     private void lock() {
@@ -318,6 +342,9 @@ final class GroupCommitQueue {
         lock.lock();
         try {
             while (inFlight || (!isDue() && !closed)) {
+                if (claimFailure != null) {
+                    return other;
+                }
                 park();
             }
             idleNanos = System.nanoTime() - began;

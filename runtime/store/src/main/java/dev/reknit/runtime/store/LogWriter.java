@@ -82,7 +82,7 @@ final class LogWriter implements Runnable {
         this.preparation = preparation;
         this.born = born;
         this.staged = folder instanceof ResumingFolder ? new StagedRecords(segment, waiters) : null;
-        this.allowsDirectCommits = segment.file().prepareDirectCommits(segment.name());
+        this.allowsDirectCommits = segment.prepareDirectCommits();
     }
 
     /** Writes until the log is closed or fails. */
@@ -90,7 +90,13 @@ final class LogWriter implements Runnable {
     public void run() {
         try {
             for (Batch batch = pending.take(); batch != null; batch = pending.take()) {
-                if (staged == null) {
+                Throwable claimFailure = pending.claimFailure();
+                if (claimFailure != null) {
+                    if (!takeOver(batch, claimFailure)) {
+                        fail(claimFailure);
+                        return;
+                    }
+                } else if (staged == null) {
                     commit(batch, true);
                 } else {
                     commitAfter(staged, batch);
@@ -130,22 +136,39 @@ final class LogWriter implements Runnable {
         }
     }
 
-    /** Commits the batch that the current thread has claimed, if any. After a failure, the writer thread ends the log. */
+    /** Commits the batch that the current thread has claimed, if any. The writer thread handles a failure. */
     void commitClaimed() {
         Batch batch = pending.claimed();
         if (batch == null) {
             return;
         }
-        boolean succeeded = false;
         try {
             commit(batch, false);
             prepareNext();
-            succeeded = true;
-        } catch (IOException | RuntimeException | Error e) {
-            fail(e);
-        } finally {
-            pending.finishClaimed(succeeded);
+            pending.finishClaimed();
+        } catch (IOException | RuntimeException | VirtualMachineError e) {
+            pending.abandonClaimed(e);
+        } catch (Error stopped) {
+            pending.abandonClaimed(stopped);
+            throw stopped;
         }
+    }
+
+    /**
+     * Completes the commit of a caller whose thread was stopped or denied access. The records are written again, so the
+     * result does not depend on the outcome of that caller's fsync.
+     *
+     * @return false if the disk has failed, or the caller had not finished preparing the records
+     */
+    private boolean takeOver(Batch batch, Throwable claimFailure) throws IOException {
+        if (claimFailure instanceof IOException || !segment.rewrite(batch)) {
+            return false;
+        }
+        allowsDirectCommits = false;
+        written = batch.written();
+        force();
+        acknowledge();
+        return true;
     }
 
     private void commitAfter(StagedRecords earlier, Batch batch) throws IOException {
@@ -260,7 +283,7 @@ final class LogWriter implements Runnable {
         FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, id, first, settings.segmentBytes());
         Segment made = Segments.publish(folder, file, header, secrets.cipher(header));
         born.accept(first, made.offsets());
-        allowsDirectCommits = file.prepareDirectCommits(made.name());
+        allowsDirectCommits = made.prepareDirectCommits();
         return made;
     }
 

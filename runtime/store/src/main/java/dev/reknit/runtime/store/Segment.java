@@ -16,6 +16,11 @@ final class Segment implements AutoCloseable {
     private final SegmentOffsets offsets;
     private long end;
 
+    /** The offset of the last write that was begun, and the position of its first record. */
+    private long lastOffset;
+
+    private long lastPosition;
+
     /** Creates the segment that a header describes. */
     Segment(FileHeader header, DataFile file, long end, @Nullable FileCipher cipher, SegmentOffsets offsets) {
         this.offsets = offsets;
@@ -56,8 +61,31 @@ final class Segment implements AutoCloseable {
         if (cipher != null) {
             cipher.encrypt(records);
         }
+        if (length > 0) {
+            lastOffset = end;
+            lastPosition = Frame.sequence(records, records.position());
+        }
         file.write(end, records);
         end += length;
+    }
+
+    /** Repeats the write of a batch that fits in this segment. Returns false if that write was never begun. */
+    boolean rewrite(Batch batch) throws IOException {
+        if (lastPosition != batch.first()) {
+            return false;
+        }
+        ByteBuffer records = batch.rewind();
+        end = lastOffset + records.remaining();
+        file.write(lastOffset, records);
+        return true;
+    }
+
+    /**
+     * As {@link DataFile#prepareDirectCommits}. Only the writer thread encrypts, since that may block, and cannot be
+     * repeated if a caller abandons it.
+     */
+    boolean prepareDirectCommits() {
+        return cipher == null && file.prepareDirectCommits(name);
     }
 
     /** Encrypts records in place and assigns them the next bytes, without writing them. */
