@@ -341,7 +341,6 @@ public final class RunsCommand implements Callable<Integer> {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>(Json.components(summary.run()));
         fields.putAll(Json.components(summary));
         fields.remove("run");
-        fields.put("message", Secrets.maskWhole(summary.message()));
         return fields;
     }
 
@@ -354,7 +353,7 @@ public final class RunsCommand implements Callable<Integer> {
 
     /** Shows a run, and returns whether it is blocked. */
     private boolean show(RunReader runs, Report stored, PrintWriter out) {
-        Report report = masked(stored);
+        Report report = json ? stored : masked(stored);
         Run run = report.summary().run();
         List<RunReader.Unread> unread = runs.unread(run.name(), run.key());
         List<Summary> children = RunTexts.awaitedChildren(runs, stored);

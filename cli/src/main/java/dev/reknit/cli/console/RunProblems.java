@@ -188,11 +188,10 @@ final class RunProblems {
         return groupBy(runs, each -> Optional.of(wording(each)).filter(text -> counts.getOrDefault(text, 0L) > 1));
     }
 
-    /** Returns the message of a run without its key and without numbers. */
+    /** Returns the message of a run without its key. */
     private static String wording(Summary summary) {
         return summary.message()
-                .replaceAll("(?<![\\p{L}\\d])" + Pattern.quote(summary.run().key()) + "(?![\\p{L}\\d])", "")
-                .replaceAll("\\d[\\d.,]*", "");
+                .replaceAll("(?<![\\p{L}\\d])" + Pattern.quote(summary.run().key()) + "(?![\\p{L}\\d])", "");
     }
 
     private void addIfOverdue(Count count) {

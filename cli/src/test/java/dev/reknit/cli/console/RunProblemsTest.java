@@ -90,12 +90,23 @@ class RunProblemsTest {
     @Test
     void messagesThatDifferInAnAmountOrInEachRun_areOneProblem() {
         List<Summary> runs = new ArrayList<>();
-        IntStream.range(0, 50).forEach(i -> runs.add(failed("k" + i, "charge", "declined " + i % 7 + ".50")));
+        IntStream.range(0, 50).forEach(i -> runs.add(failed("k" + i, "charge", "declined " + i + ".50")));
         List.of("ann", "bob", "eve").forEach(name -> runs.add(failed("m" + name, "mail", name + " is unknown")));
 
         assertThat(RunProblems.of(new Given(runs), "default"))
                 .map(each -> each.title().split(" ")[0])
                 .containsExactly("50", "3");
+    }
+
+    @Test
+    void recurringMessagesThatDifferInANumber_areSeparateProblems() {
+        List<Summary> runs = IntStream.range(0, 50)
+                .mapToObj(i -> failed("k" + i, "charge", i < 47 ? "HTTP 503" : "HTTP 401"))
+                .toList();
+
+        assertThat(RunProblems.of(new Given(runs), "default"))
+                .map(each -> each.title().split(" ")[0])
+                .containsExactly("47", "3");
     }
 
     @Test

@@ -39,11 +39,12 @@ class AwaitedChildTest {
                     .untilAsserted(
                             () -> assertThat(reknit("runs", store, "list")).contains("TokenException: expired"));
         }
-        assertThat(Stream.of("list", "show Imports.batch b", "show Imports.load prices.csv")
-                        .flatMap(each -> Stream.of(each, each + " --json")))
+        assertThat(Stream.of("list", "show Imports.batch b", "show Imports.load prices.csv"))
                 .allSatisfy(each -> assertThat(reknit("runs", store, each))
                         .contains("password=***")
-                        .doesNotContain(Shop.SECRET));
+                        .doesNotContain(Shop.SECRET))
+                .allSatisfy(each ->
+                        assertThat(reknit("runs", store, each + " --json")).doesNotContain("***"));
         assertThat(reknit("log", store, "--json")).contains("Imports.book");
     }
 
