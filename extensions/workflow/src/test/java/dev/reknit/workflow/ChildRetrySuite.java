@@ -52,7 +52,7 @@ public abstract class ChildRetrySuite extends BatchFixture {
         WorkflowRun run = afterOutage(blocks, () -> batches.convertAll("a", "bb", "ccc"), "write bb", "write ccc");
         assertThat(run.state()).isEqualTo(blocks ? RunState.BLOCKED : RunState.FAILED);
         assertThat(run.progress().name()).isEqualTo("child convert");
-        time.advance(Duration.ofDays(3));
+        time.advance(blocks ? Duration.ofDays(3) : HOUR);
         assertThat(batches.calls).isEmpty();
 
         run.retry();
@@ -280,13 +280,31 @@ public abstract class ChildRetrySuite extends BatchFixture {
     }
 
     @Test
-    public void parentWithALimit_isNotReplayedForEachChild() {
+    public void parentThatFailsBeforeItHasAllOutcomes_freesItsKeyAfterKeep() {
+        afterOutage(
+                false,
+                () -> {
+                    var first = convert("a");
+                    var second = Workflows.startChild(() -> batches.pause(60));
+                    Workflows.sleep(HOUR);
+                    int pages = first.await();
+                    second.await();
+                    return pages;
+                },
+                "write a");
+        time.advance(Duration.ofDays(2));
+        assertThat(start(() -> batches.failing("k")).await(Duration.ofHours(2))).isEqualTo(1);
+    }
+
+    /** A body that kept its thread would also keep its variables, so the limit would not bound the heap. */
+    @Test
+    public void parentWithALimit_leavesItsBodyInEachWait() {
         start(() -> batches.serial("a", 20, 20)).await(HOUR);
-        assertThat(batches.executions).hasValueLessThanOrEqualTo(6);
+        assertThat(batches.executions).hasValueGreaterThan(20);
     }
 
     @Test
-    public void parentsThatHaveKeptTheirThreads_stillObeyTheirLimit() {
+    public void parentsWithManyChildren_obeyTheirLimit() {
         start(() -> batches.serial("a", 7, 20));
         start(() -> batches.serial("b", 7, 22)).await(HOUR);
         assertThat(batches.calls).containsExactly("enter a", "leave a", "enter b", "leave b");

@@ -8,10 +8,13 @@ import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
 import dev.reknit.workflow.internal.FailureCodec;
-import dev.reknit.workflow.internal.values.Fingerprint;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Records that refer to the handle of a run do not depend on the packages of the engine. */
 class RecordedHandlesTest extends VirtualTimeFixture {
@@ -65,22 +68,17 @@ class RecordedHandlesTest extends VirtualTimeFixture {
                 .contains("workflow.internal.RunHandle", "workflow.internal.ChildRuns$Child");
     }
 
-    private record FormerHandle(String key) {}
-
-    private record Handle(String key, String await) implements ChildRun<String> {}
-
-    @Test
-    void handleAsAnArgument_isComparedOnlyWithOneOfTheSameClasses() {
-        Fingerprint handle = fingerprint(new Handle("a", ""));
-        byte[] former = fingerprint(new FormerHandle("a")).followedBy(new byte[0]);
-
-        assertThat(handle.matches(former)).isTrue();
-        assertThat(fingerprint("a").matches(former)).isFalse();
-        assertThat(fingerprint(new Handle("b", "")).matches(handle.followedBy(new byte[0])))
-                .isFalse();
-    }
-
-    private static Fingerprint fingerprint(Object argument) {
-        return Fingerprint.of(new Object[] {argument});
+    /** The agent makes these classes saveable, so the fingerprint of a step's argument covers their fields. */
+    @ParameterizedTest
+    @CsvSource({
+        "execution.ChildRuns$Child, workflow key position report",
+        "engine.RunHandle, store engine served run known"
+    })
+    void handleAsAnArgument_hasTheFieldsOfEarlierReleases(String type, String names) throws ClassNotFoundException {
+        assertThat(Class.forName("dev.reknit.workflow.internal." + type).getDeclaredFields())
+                .filteredOn(each -> !each.isSynthetic() && !each.getName().startsWith("reknit$"))
+                .filteredOn(each -> (each.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+                .extracting(Field::getName)
+                .containsExactlyInAnyOrder(names.split(" "));
     }
 }

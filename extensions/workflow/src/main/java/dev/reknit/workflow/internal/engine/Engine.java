@@ -78,9 +78,6 @@ public final class Engine implements RunOwner {
     /** Runs that this process owns without executing them, because the store failed. */
     private final Map<StoredRun, Halt> unreleased = new ConcurrentHashMap<>();
 
-    /** Held from counting the free slots until the claimed runs occupy them. */
-    private final Object claims = new Object();
-
     private volatile boolean closed;
     private long lastPoll = System.nanoTime();
 
@@ -169,23 +166,6 @@ public final class Engine implements RunOwner {
      */
     private void dispatch() {
         unreleased.forEach(this::release);
-        synchronized (claims) {
-            fillSlots();
-        }
-    }
-
-    @Override
-    public boolean exceedsLimit() {
-        Workers pool = Workers.currentIfStrict();
-        if (pool == null) {
-            return false;
-        }
-        synchronized (claims) {
-            return pool.isOverfull();
-        }
-    }
-
-    private void fillSlots() {
         Map<Workers, Map<String, Served>> ready = new HashMap<>();
         served.forEach((version, each) -> {
             if (each.isClaiming()) {
@@ -422,8 +402,8 @@ public final class Engine implements RunOwner {
     }
 
     @Override
-    public boolean hasSpareThread(boolean forChild) {
-        return Workers.hasSpareThread(forChild);
+    public boolean hasSpareThread() {
+        return Workers.hasSpareThread();
     }
 
     @Override

@@ -109,27 +109,13 @@ final class Workers {
     }
 
     /** Returns whether this thread can wait without delaying another run. */
-    static boolean hasSpareThread(boolean forChild) {
+    static boolean hasSpareThread() {
         Workers pool = CURRENT.get();
-        return pool == null || pool.canSpare(forChild);
+        return pool == null || pool.canSpare();
     }
 
-    private synchronized boolean canSpare(boolean forChild) {
-        return (!strict || forChild) && waiting < MAX_SPARE;
-    }
-
-    /** Returns the pool of this thread if its workflow has set the limit itself; otherwise null. */
-    static @Nullable Workers currentIfStrict() {
-        Workers pool = CURRENT.get();
-        return pool != null && pool.isStrict() ? pool : null;
-    }
-
-    private synchronized boolean isStrict() {
-        return strict;
-    }
-
-    synchronized boolean isOverfull() {
-        return active > slots;
+    private synchronized boolean canSpare() {
+        return !strict && waiting < MAX_SPARE;
     }
 
     private synchronized boolean lendSlot(boolean forChild) {

@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal.execution;
 
+import dev.reknit.Ephemeral;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.workflow.ChildRun;
@@ -45,6 +46,8 @@ public final class ChildRuns {
     private static final Method AWAIT_FIRST =
             Waits.api(Workflows.class, "awaitFirst", Collection.class, Duration.class);
 
+    /** The agent tracks this class if a step declares a {@link ChildRun}. No rollback may reach the store from here. */
+    @Ephemeral
     private final Execution execution;
 
     /** The children whose outcome the body has not received, by the ids of their messages. */
@@ -248,23 +251,26 @@ public final class ChildRuns {
         return true;
     }
 
-    /** A child as this execution of its parent knows it. */
+    /**
+     * A child as this execution of its parent knows it. If it is the argument of a step, the stored {@link Fingerprint}
+     * may cover its fields. So any further field must be transient, and the others keep their names.
+     */
     final class Child<T extends @Nullable Object> implements ChildRun<T> {
         final Operation workflow;
         final String key;
         final int position;
-        final long keepFailed;
-        int attempt = 1;
+        final transient long keepFailed;
+        transient int attempt = 1;
 
         /** The value of {@code Replay.passed} when {@link #await} first threw. */
-        int thrownAt;
+        transient int thrownAt;
 
-        private final UUID id;
+        private final transient UUID id;
 
         // The moments at which the body has started it, first seen its end, and first got its exception.
-        private final int started = ++moment;
-        private int seen;
-        private int thrown;
+        private final transient int started = ++moment;
+        private transient int seen;
+        private transient int thrown;
 
         @Nullable
         StoredRecord report;

@@ -124,10 +124,8 @@ public final class RunEnding {
         StoredRecord last = execution.record(0, Kind.END, execution.bugs.origin(failure), 0, failure, payload);
         ParentLink parent = ParentLink.in(execution.history().records());
         boolean allowsRetry = state == RunState.FAILED && !execution.isUndoing() && parent == null;
-        // A program that never awaits its child may rely on reusing the key after keep.
-        boolean freesKey = execution.workflow.hasKey()
-                && execution.children.hasUnreceivedOutcome()
-                && ChildFailure.in(last) == null;
+        // An application may rely on reusing the key after keep, whether or not the other children had ended.
+        boolean freesKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
         long keep = allowsRetry && !freesKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
         execution.announce(last.index(), false);
         engine.tests()

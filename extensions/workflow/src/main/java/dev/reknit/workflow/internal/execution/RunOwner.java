@@ -37,11 +37,8 @@ public interface RunOwner {
 
     void messageSent(String workflow, String key);
 
-    /** Returns whether this thread has returned from a wait to a workflow whose own limit other runs have reached. */
-    boolean exceedsLimit();
-
     /** Returns whether this thread can wait without delaying another run. */
-    boolean hasSpareThread(boolean forChild);
+    boolean hasSpareThread();
 
     /** Lets another run begin while this thread waits, if the workflow's limit allows it. */
     Wait beginWait(boolean forChild);

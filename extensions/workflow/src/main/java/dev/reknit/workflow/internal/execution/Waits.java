@@ -236,7 +236,7 @@ public final class Waits {
                 return message;
             }
             boolean isSafe = Unwinding.isSafe(workflow, wanted.called);
-            boolean lingers = isSafe && execution.now() < keepsThread && execution.engine.hasSpareThread(forChild);
+            boolean lingers = isSafe && execution.now() < keepsThread && execution.engine.hasSpareThread();
             if (!recorded) {
                 StoredRecord await = execution.record(wanted.position, Kind.AWAIT, name, 0, null, wanted.payload(due));
                 execution.written(lingers ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
@@ -246,7 +246,7 @@ public final class Waits {
                 throw execution.park(due, name);
             }
             awaitOnThread(mayHalt ? Math.min(due, keepsThread) : due, forChild, () -> next(topic, due) != null);
-            if (mayHalt && (execution.engine.exceedsLimit() || execution.stored(execution.engine.store()::isPaused))) {
+            if (mayHalt && execution.stored(execution.engine.store()::isPaused)) {
                 throw execution.park(due, name);
             }
         }

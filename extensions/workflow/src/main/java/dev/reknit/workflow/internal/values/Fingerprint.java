@@ -6,8 +6,6 @@ import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.types.Instances;
-import dev.reknit.workflow.ChildRun;
-import dev.reknit.workflow.WorkflowRun;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
@@ -34,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param classes a hash of the names of the application's classes among them
  * @param fields a hash of the names of their fields, or of the versions of their codecs
- * @param hasHandle whether the hash covers the fields of a run's handle, which the agent makes saveable; not stored
  */
-public record Fingerprint(long value, int classes, int fields, boolean hasHandle) {
+public record Fingerprint(long value, int classes, int fields) {
     public static final int BYTES = 16;
 
     private static final int MAX_DEPTH = 32;
@@ -51,8 +48,7 @@ public record Fingerprint(long value, int classes, int fields, boolean hasHandle
 
     public static Fingerprint of(@Nullable Object[] arguments) {
         Walk walk = new Walk(any -> 0);
-        return new Fingerprint(
-                walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode(), walk.hasHandle);
+        return new Fingerprint(walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode());
     }
 
     /**
@@ -65,12 +61,11 @@ public record Fingerprint(long value, int classes, int fields, boolean hasHandle
 
     /**
      * Returns whether this fingerprint equals the one at the start of a payload. Also returns true if the same classes
-     * now have different fields, since the hashes are then not comparable. Neither are those of a handle from another
-     * release, which has other classes.
+     * now have different fields, since the hashes are then not comparable.
      */
     public boolean matches(byte[] payload) {
         ByteBuffer stored = ByteBuffer.wrap(payload);
-        return stored.getLong() == value || (stored.getInt() == classes ? stored.getInt() != fields : hasHandle);
+        return stored.getLong() == value || (stored.getInt() == classes && stored.getInt() != fields);
     }
 
     public byte[] followedBy(byte[] rest) {
@@ -94,7 +89,6 @@ public record Fingerprint(long value, int classes, int fields, boolean hasHandle
 
     private static final class Walk {
         final Map<String, Integer> classes = new HashMap<>();
-        boolean hasHandle;
 
         /**
          * The hashes of visited objects, kept for each depth, so that the hash of a cycle does not depend on where the
@@ -178,7 +172,6 @@ public record Fingerprint(long value, int classes, int fields, boolean hasHandle
         }
 
         private long ofFields(Object value, int depth) {
-            hasHandle |= value instanceof ChildRun<?> || value instanceof WorkflowRun;
             long sum = 0;
             int names = 0;
             for (Field each : FIELDS.get(value.getClass())) {
