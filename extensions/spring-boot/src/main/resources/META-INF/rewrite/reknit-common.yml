@@ -6,7 +6,8 @@
 #     source ␞ copy of the source ␞ tables
 #
 # The copy lets a lookahead see the whole file from any position. Each annotation of a policy is tagged with the name of
-# its method, as in @Retry⟦fetch⟧, or with the keyword of its type, as in @Retry⟦class⟧.
+# its method, as in @Retry⟦fetch⟧, or with the keyword of its type, as in @Retry⟦class⟧. Annotations of
+# other advice have other brackets, as in @Cacheable⟪fetch⟫.
 #
 # A step that is not sure leaves code that does not compile: an annotation that does not exist, such as
 # @ReviewCallOnThis⟨⟩. Finish replaces the brackets with its text in ReviewMark. The marks that need types are set earlier,
@@ -25,7 +26,9 @@ recipeList:
         (?xs) \G
         ( (?: [^@/"']++ | """.*?""" | "(?:[^"\\]++|\\.)*+" | '(?:[^'\\]|\\.)++' | //[^\n]*+ | /\*.*?\*/ | /
             | @ (?! (?:dev\.reknit\.|org\.springframework\.retry\.annotation\.)?
-                    (?:Retry|Retryable|Recover|CircuitBreaker|RateLimit|Timeout|Bulkhead) \b )
+                    (?:Retry|Retryable|Recover|CircuitBreaker|RateLimit|Timeout|Bulkhead) \b
+                  | (?:org\.springframework\.[\w.]+\.)?
+                    (?:Cacheable|CachePut|CacheEvict|Caching|Repository|Validated) \b )
           )*+
           @ [\w.]++ )
         # The first word that precedes a parenthesis or declares a type
@@ -34,6 +37,11 @@ recipeList:
             )*+
             (\w++) )
       replace: $1⟦$2⟧
+  - org.openrewrite.text.FindAndReplace:
+      regex: true
+      caseSensitive: true
+      find: (Cacheable|CachePut|CacheEvict|Caching|Repository|Validated)⟦(\w+)⟧
+      replace: $1⟪$2⟫
   - org.openrewrite.text.FindAndReplace:
       regex: true
       caseSensitive: true
@@ -52,6 +60,15 @@ recipeList:
                      | \bthis\s*\. ) \s*+ (?:\3|\4) \s*\(
                  | \bthis\s*::\s* (?:\3|\4) \b ) )
       replace: $1@ReviewCallOnThis⟨⟩$1$2
+  # Caching, exception translation and validation ran inside the policies, and would now run around them.
+  - org.openrewrite.text.FindAndReplace:
+      regex: true
+      caseSensitive: true
+      find: |-
+        (?xs) (\R?[\x20\t]*) (@ [\w.]++ (?<!Recover) ⟦(\w++)⟧)
+        (?! [^;]*? (?<!Recover) ⟦\3⟧ )
+        (?= .* ⟪(?:class|interface)⟫ | .* (?<!Validated) ⟪\3⟫ | (?<=⟦class⟧|⟦interface⟧) .* (?<!Validated) ⟪ )
+      replace: $1@ReviewOtherAdvice⟨⟩$1$2
 ---
 type: specs.openrewrite.org/v1beta/recipe
 name: dev.reknit.internal.Finish
@@ -61,7 +78,7 @@ recipeList:
   - org.openrewrite.text.FindAndReplace:
       regex: true
       caseSensitive: true
-      find: (?s)␞.*|⟦\w+⟧
+      find: (?s)␞.*|[⟦⟪]\w+[⟧⟫]
       replace: ""
   # Each import goes to its alphabetical place among Reknit's.
   - org.openrewrite.text.FindAndReplace:

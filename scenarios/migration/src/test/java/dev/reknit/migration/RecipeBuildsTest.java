@@ -191,8 +191,8 @@ class RecipeBuildsTest {
                         "io.github.resilience4j.reactor.retry.RetryOperator")
                 .java("", "main", APPLICATION);
 
-        assertThat(migrate(project, RESILIENCE4J).get("src/main/resources/application.properties"))
-                .contains("spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled = " + !turnedOff);
+        assertThat(migrate(project, RESILIENCE4J).containsKey("src/main/resources/application.properties"))
+                .isEqualTo(turnedOff);
     }
 
     @Test

@@ -151,22 +151,19 @@ class RecipeMarksTest {
 
     @ParameterizedTest
     @CsvSource({
-        "org.springframework.web.servlet.DispatcherServlet, CircuitBreaker, true",
-        "org.springframework.web.reactive.DispatcherHandler, RateLimiter, true",
-        "org.springframework.web.reactive.DispatcherHandler, Retry, false",
-        "org.springframework.web.client.RestClient, CircuitBreaker, false"
+        "org.springframework.web.servlet.DispatcherServlet, CircuitBreaker, HttpStatus",
+        "org.springframework.web.reactive.DispatcherHandler, RateLimiter, HttpStatus",
+        "org.springframework.web.reactive.DispatcherHandler, Retry, ''",
+        "org.springframework.web.client.RestClient, CircuitBreaker, ''"
     })
-    void webApplication_withAPolicyThatRejects_keepsItsStatus(String onClassPath, String policy, boolean isSet) {
+    void webApplication_withAPolicyThatRejects_isMarked(String onClassPath, String policy, String marks) {
         Map<String, String> changed = new Project()
                 .java("client", "main", source(RESILIENCE4J, "@" + policy + "(name = \"a\") void m() {}"))
                 .classPath(onClassPath)
                 .java("", "main", "@org.springframework.boot.autoconfigure.SpringBootApplication class Shop {}")
                 .migrate(RESILIENCE4J);
 
-        assertThat(changed).doesNotContainKey(SHOP);
-        assertThat(changed.getOrDefault("src/main/resources/application.properties", "")
-                        .contains("reknit.web.rejections = false"))
-                .isEqualTo(isSet);
+        assertThat(marks(changed.getOrDefault(SHOP, ""))).isEqualTo(marks);
     }
 
     @Test

@@ -3,50 +3,38 @@ package dev.reknit.migration;
 import static dev.reknit.migration.Project.RESILIENCE4J;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** In a validated class, only the methods that may have a constraint are marked. */
+/** A policy is marked even if its method only inherits the constraints that Spring validates. */
 @Tag("integration")
 class RecipeValidationTest {
-    /** The source declares the annotations of Bean Validation itself, since they are not on the class path. */
+    /** The source declares an annotation of Bean Validation itself, since that is not on the class path. */
     private static final String SOURCE = """
             package jakarta.validation;
             import io.github.resilience4j.retry.annotation.Retry;
             import java.lang.annotation.*;
-            import org.springframework.cache.annotation.Cacheable;
-            import org.springframework.validation.annotation.Validated;
-            @Validated
-            class Shop implements Api {
-                @Retry(name = "a") void bare() {}
-                @Retry(name = "a") void unconstrained(@Deprecated String a) {}
-                @Retry(name = "a") public void inheritedBare() {}
-                @Retry(name = "a") void parameter(@Sku String a) {}
-                @Retry(name = "a") void element(java.util.List<@Valid Object> a) {}
-                @Retry(name = "a") @Sku String result() { return ""; }
-                @Retry(name = "a") public void inherited(String a) {}
-                @Retry(name = "a") public String inheritedResult() { return ""; }
-                @Retry(name = "a") @Cacheable("a") String cached(@Sku String a) { return a; }
+            import java.util.List;
+            @org.springframework.validation.annotation.Validated
+            %s
+            class Base<T> {
+                public void save(@Valid List<T> all) {}
+                public List<@Valid Object> load() { return null; }
             }
-            class Unvalidated { @Retry(name = "a") void ignored(@Sku String a) {} }
-            @Validated @Retry(name = "a") class Plain { public void first(String a) {} }
-            @Validated @Retry(name = "a") class Checked { public void second(@Sku String a) {} }
-            interface Api { void inheritedBare(); void inherited(@Sku String a); @Sku String inheritedResult(); }
-            @interface Constraint {}
-            @Target(ElementType.TYPE_USE) @interface Valid {}
-            @Constraint @interface Sku {}
+            @Target({ElementType.TYPE_USE, ElementType.PARAMETER}) @interface Valid {}
             """;
 
-    @Test
-    void methodWithoutAConstraint_isNotMarked() {
-        String after =
-                new Project().java("", "main", SOURCE).migrate(RESILIENCE4J).get("src/main/java/Shop.java");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@Retry(name = \"a\") class Shop extends Base<String> {}",
+                "class Shop extends Base<String> { @Retry(name = \"a\") public void save(List<String> all) {} }",
+                "class Shop extends Base<String> { @Retry(name = \"a\") public List<Object> load() { return null; } }"
+            })
+    void inheritedConstraint_isMarked(String shop) {
+        Project project = new Project().java("", "main", SOURCE.formatted(shop));
 
-        assertThat(Pattern.compile("(?s)@ReviewOtherAdvice(?=.*?(?:void|String|class) (\\w+))")
-                        .matcher(after)
-                        .results()
-                        .map(each -> each.group(1)))
-                .containsExactly("parameter", "element", "result", "inherited", "inheritedResult", "cached", "Checked");
+        assertThat(project.migrate(RESILIENCE4J).get("src/main/java/Shop.java")).contains("@ReviewOtherAdvice");
     }
 }

@@ -21,7 +21,7 @@ import org.openrewrite.java.tree.JavaType;
 
 /** What the steps know about the whole build, before any file is changed. A module is known by its folder. */
 public final class BuildSurvey {
-    private static final String APPLICATION = "org.springframework.boot.autoconfigure.SpringBootApplication";
+    static final String APPLICATION = "org.springframework.boot.autoconfigure.SpringBootApplication";
 
     private static final Path ROOT = Path.of("");
     private static final String CLOUD_FACTORY = "org.springframework.cloud.circuitbreaker.resilience4j.";
@@ -42,7 +42,6 @@ public final class BuildSurvey {
     private final List<Source> sources = new ArrayList<>();
     private final Map<UUID, ClassPath> classPaths = new HashMap<>();
     private final Map<String, String> aliases = new HashMap<>();
-    private final Map<Path, SettingsFile> settingsFiles = new HashMap<>();
     private final SettingsDifferences settings = new SettingsDifferences();
     private boolean timeLimits;
     private boolean rejections;
@@ -73,9 +72,7 @@ public final class BuildSurvey {
         } else if (file.getSourcePath().endsWith("gradle/libs.versions.toml")) {
             aliases.putAll(GradleEdit.aliases(SourceText.of(file)));
         } else if (library == OldLibrary.RESILIENCE4J && SettingsFile.isSettings(file)) {
-            SettingsFile parsed = SettingsFile.of(file);
-            settingsFiles.put(file.getSourcePath(), parsed);
-            settings.addNames(parsed);
+            settings.addNames(SettingsFile.of(file));
         } else if (SourceText.isJava(file) || SourceText.isKotlinOrGroovy(file)) {
             ModuleNeeds needs = SourceNeeds.of(file, library);
             sources.add(new Source(file.getSourcePath(), project, needs));
@@ -99,13 +96,11 @@ public final class BuildSurvey {
             String name = OldLibrary.name(each);
             timeLimits |= name.startsWith("io.github.resilience4j.timelimiter.");
             rejections |= REJECTING.matcher(name).matches();
-            needs.isWebApplication |= name.equals(APPLICATION) && needs.hasMainSources && classPath.web();
             if (name.equals(APPLICATION) && needs.hasMainSources && classPath.library()) {
                 needs.mainArtifacts.add(ModuleNeeds.STARTER);
                 if (classPath.cloudFactory()) {
                     needs.marks.add(ReviewMark.CLOUD_THREAD_POOL);
                 }
-                needs.hadCloudFactory = classPath.cloudFactory();
                 needs.withoutCloudBulkheads = classPath.cloudFactory() && !classPath.bulkhead();
                 if (classPath.reactor()) {
                     needs.hadReactorOperators = true;
@@ -152,9 +147,9 @@ public final class BuildSurvey {
         return timeLimits || cloudFactory;
     }
 
-    /** Returns whether a module is a web application, and a policy in any module can reject calls. */
-    boolean answersRejections(ModuleNeeds needs) {
-        return rejections && needs.isWebApplication;
+    /** Returns whether a file is compiled with Spring MVC or WebFlux, and a policy in any module can reject calls. */
+    boolean answersRejections(SourceFile file) {
+        return rejections && classPath(file).web();
     }
 
     /**
@@ -181,12 +176,6 @@ public final class BuildSurvey {
     boolean keepsLibrary() {
         return library == OldLibrary.SPRING_RETRY
                 && classPaths.values().stream().anyMatch(ClassPath::springRetryClient);
-    }
-
-    /** Returns whether a settings file exists, and has a property. */
-    boolean sets(Path file, String property) {
-        SettingsFile parsed = settingsFiles.get(file);
-        return parsed != null && parsed.sets(property);
     }
 
     boolean hasFile(Path path) {

@@ -94,10 +94,11 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
             mark(ReviewMark.LIFECYCLE);
         }
         markIf(
-                type.getType() != null
-                        && !library.policies(type.getType().getAnnotations()).isEmpty()
-                        && OtherAdvice.appliesToAnyMethodOf(type),
-                ReviewMark.OTHER_ADVICE);
+                type.getLeadingAnnotations().stream()
+                                .anyMatch(
+                                        each -> OldLibrary.name(each.getType()).equals(BuildSurvey.APPLICATION))
+                        && survey.answersRejections(getCursor().firstEnclosingOrThrow(J.CompilationUnit.class)),
+                ReviewMark.HTTP_STATUS);
         return marked(super.visitClassDeclaration(type, context));
     }
 
@@ -117,9 +118,6 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         JavaType.Method type = method.getMethodType();
         if (type != null) {
             MethodDifferences.of(type, library, survey).forEach(this::mark);
-            markIf(
-                    !library.policies(type.getAnnotations()).isEmpty() && OtherAdvice.appliesTo(method),
-                    ReviewMark.OTHER_ADVICE);
         }
         return marked(super.visitMethodDeclaration(method, context));
     }

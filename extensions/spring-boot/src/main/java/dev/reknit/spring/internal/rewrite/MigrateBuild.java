@@ -3,7 +3,6 @@ package dev.reknit.spring.internal.rewrite;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.openrewrite.ExecutionContext;
 import org.openrewrite.SourceFile;
 import org.openrewrite.text.PlainText;
@@ -22,45 +20,21 @@ import org.openrewrite.text.PlainText;
  * concern the whole module.
  */
 public final class MigrateBuild extends MigrationStep {
-    private static final String RESOURCES = "src/main/resources/";
-    private static final String OF_SPRING = "application.properties";
     private static final Addition COMPATIBILITY = new Addition(
             "reknit.properties",
             "Reads resilience4j.* from Spring's settings, with Resilience4j's defaults.",
             "reknit/compatibility",
             "resilience4j");
     private static final Addition NO_BULKHEADS = new Addition(
-            OF_SPRING,
+            "application.properties",
             "Spring Cloud had no bulkheads here, because resilience4j-bulkhead was not on the class path.",
             "spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled",
-            "false");
-    private static final Addition BULKHEADS = new Addition(
-            OF_SPRING,
-            "Spring Cloud limited concurrent calls here, because resilience4j-bulkhead was on the class path.",
-            NO_BULKHEADS.key(),
-            "true");
-    private static final Addition FORMER_STATUS = new Addition(
-            OF_SPRING,
-            "An unhandled rejection is answered with 500, as before. Remove this to answer with 503 or 429.",
-            "reknit.web.rejections",
             "false");
 
     /** A property for a resource of a module. */
     private record Addition(String file, String comment, String key, String value) {
-        /** Spring reads only the first resource of a name, so a new file must not hide that of another module. */
-        Path path(Path module, BuildSurvey survey) {
-            Path usual = module.resolve(RESOURCES + file);
-            boolean wouldHide = file.equals(OF_SPRING)
-                    && !survey.hasFile(usual)
-                    && survey.modules().keySet().stream()
-                            .anyMatch(each -> survey.hasFile(each.resolve(RESOURCES + file)));
-            return wouldHide ? module.resolve(RESOURCES + "config/" + file) : usual;
-        }
-
-        /** Returns whether the application has chosen a value, which this one would override. */
-        boolean isSetIn(Path module, BuildSurvey survey) {
-            return Stream.of(OF_SPRING, "application.yml", "application.yaml")
-                    .anyMatch(each -> survey.sets(module.resolve(RESOURCES + each), key));
+        Path path(Path module) {
+            return module.resolve("src/main/resources").resolve(file);
         }
 
         /** It comes first, because the end of the file may belong to a profile. */
@@ -96,9 +70,9 @@ public final class MigrateBuild extends MigrationStep {
         Set<Path> needed = new TreeSet<>();
         survey.modules().forEach((module, needs) -> {
             if (!needs.marks.isEmpty()) {
-                needed.add(COMPATIBILITY.path(module, survey));
+                needed.add(COMPATIBILITY.path(module));
             }
-            additions(module, needs, survey).forEach(each -> needed.add(each.path(module, survey)));
+            additions(module, needs, survey).forEach(each -> needed.add(each.path(module)));
             if (needs.needsArtifacts() && survey.buildFiles(module).isEmpty()) {
                 for (String dsl : List.of("", ".kts")) {
                     if (survey.hasFile(Path.of("settings.gradle" + dsl))) {
@@ -127,17 +101,15 @@ public final class MigrateBuild extends MigrationStep {
                             file,
                             text -> new GradleEdit(text, old(), survey.aliases()).apply(needs, survey.keepsLibrary()));
         }
-        if (!path.endsWith(OF_SPRING) && !path.endsWith(COMPATIBILITY.file())) {
-            return file;
-        }
         SourceFile edited = file;
         for (Map.Entry<Path, ModuleNeeds> module : survey.modules().entrySet()) {
-            if (COMPATIBILITY.path(module.getKey(), survey).equals(path)) {
+            if (COMPATIBILITY.path(module.getKey()).equals(path)) {
                 edited =
                         SourceText.edit(edited, text -> marked(text, survey.marks(module.getKey(), module.getValue())));
             }
-            for (Addition each : additions(module.getKey(), module.getValue(), survey)) {
-                if (each.path(module.getKey(), survey).equals(path)) {
+            for (Addition each : List.of(COMPATIBILITY, NO_BULKHEADS)) {
+                if (each.path(module.getKey()).equals(path)
+                        && additions(module.getKey(), module.getValue(), survey).contains(each)) {
                     edited = SourceText.edit(edited, each::addTo);
                 }
             }
@@ -159,19 +131,12 @@ public final class MigrateBuild extends MigrationStep {
         boolean migrated = needs.needsArtifacts()
                 || (needs.hasMainSources
                         && survey.buildFiles(module).stream().anyMatch(each -> declaresLibrary(each, survey)));
-        List<Addition> additions = new ArrayList<>();
-        if (old() == OldLibrary.RESILIENCE4J && migrated) {
-            additions.add(COMPATIBILITY);
+        if (old() != OldLibrary.RESILIENCE4J || !migrated) {
+            return List.of();
         }
-        if (survey.hadNoCloudBulkheads(module, needs)) {
-            additions.add(NO_BULKHEADS);
-        } else if (needs.hadCloudFactory && !BULKHEADS.isSetIn(module, survey)) {
-            additions.add(BULKHEADS);
-        }
-        if (survey.answersRejections(needs) && !FORMER_STATUS.isSetIn(module, survey)) {
-            additions.add(FORMER_STATUS);
-        }
-        return additions;
+        return survey.hadNoCloudBulkheads(module, needs)
+                ? List.of(COMPATIBILITY, NO_BULKHEADS)
+                : List.of(COMPATIBILITY);
     }
 
     private boolean declaresLibrary(SourceFile buildFile, BuildSurvey survey) {

@@ -32,12 +32,6 @@ final class ModuleNeeds {
     boolean weavesTests;
     boolean hasMainSources;
 
-    /** Whether this is an application that is compiled with Spring MVC or WebFlux. */
-    boolean isWebApplication;
-
-    /** Whether this is an application that is compiled with Spring Cloud's factory. */
-    boolean hadCloudFactory;
-
     /** Whether this is an application that is compiled with Spring Cloud's factory, but without bulkheads. */
     boolean withoutCloudBulkheads;
 
@@ -65,8 +59,6 @@ final class ModuleNeeds {
         testArtifacts.addAll(other.testArtifacts);
         weavesMain |= other.weavesMain;
         weavesTests |= other.weavesTests;
-        isWebApplication |= other.isWebApplication;
-        hadCloudFactory |= other.hadCloudFactory;
         withoutCloudBulkheads |= other.withoutCloudBulkheads;
         hadReactorOperators |= other.hadReactorOperators;
         hasMainSources |= other.hasMainSources;

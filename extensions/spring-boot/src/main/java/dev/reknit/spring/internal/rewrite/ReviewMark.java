@@ -75,6 +75,10 @@ enum ReviewMark {
             "FallbackOverloads",
             "The fallback with the parameters now wins over one without them, even if its exception is less specific.",
             "Give all overloads the parameters."),
+    HTTP_STATUS(
+            "HttpStatus",
+            "An unhandled rejection by a breaker, bulkhead or rate limit was answered with 500, and now with 503 or 429.",
+            "Adapt clients and tests, or set reknit.web.rejections to false."),
     UNCHECKED_TIMEOUT(
             "UncheckedTimeout",
             "A fallback, handler or test for RuntimeException missed timeouts, and now gets them.",

@@ -3,11 +3,9 @@ package dev.reknit.spring.internal.rewrite;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -35,7 +33,6 @@ final class SettingsFile {
 
     private final String text;
     private final boolean yaml;
-    private final Set<String> uniformNames = new HashSet<>();
     final List<Key> keys = new ArrayList<>();
 
     /**
@@ -52,7 +49,7 @@ final class SettingsFile {
     private SettingsFile(String text, boolean yaml) {
         this.text = text;
         this.yaml = yaml;
-        if (!text.toLowerCase(Locale.ROOT).contains(ROOT) && !text.contains("reknit")) {
+        if (!text.toLowerCase(Locale.ROOT).contains(ROOT)) {
             return;
         }
         if (yaml) {
@@ -72,11 +69,6 @@ final class SettingsFile {
     static SettingsFile of(SourceFile file) {
         return new SettingsFile(
                 SourceText.of(file), !file.getSourcePath().toString().endsWith(".properties"));
-    }
-
-    /** Returns whether the file has a property of Resilience4j or Reknit, in any spelling and for any profile. */
-    boolean sets(String property) {
-        return uniformNames.contains(uniform(property));
     }
 
     /** Returns the letters and digits by which Spring compares names. */
@@ -118,7 +110,6 @@ final class SettingsFile {
     }
 
     private void add(List<String> path, String value, int start, int end) {
-        uniformNames.add(uniform(String.join(".", path)));
         if (path.size() > NAME
                 && uniform(path.get(0)).equals(ROOT)
                 && uniform(path.get(2)).matches("instances|configs|backends|limiters")) {
