@@ -82,7 +82,7 @@ public final class Reknit {
      * store; a store that the application bound must be bound again by the application. Policies keep working. If a
      * store fails to close, the failure is logged and the other stores are still closed. The method is idempotent.
      *
-     * <p>If Reknit has a class loader of its own, as in a WAR, the method also unregisters the MBeans, pauses probes,
+     * <p>If Reknit is in a WAR's {@code WEB-INF/lib}, the method also unregisters the MBeans, pauses probes,
      * discovery and the reloading of settings, and lets idle threads end. The class loader can then be garbage
      * collected. The next call of a guarded method or pool, or the opening of a store, starts all of these again.
      */

@@ -8,14 +8,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the runtime be garbage collected with the application that contains it, such as a WAR. The threads and classes
+ * Lets the runtime be garbage collected with the web application that contains it. The threads and classes
  * of the server must then hold no object of the runtime. See also {@link ClassCache}.
  */
 public final class Unloading {
     private static final @Nullable ClassLoader LOADER = Unloading.class.getClassLoader();
 
-    /** False if the runtime lives as long as the JVM: on the class path, on the module path, or in the agent. */
-    public static final boolean IS_POSSIBLE = LOADER != null && LOADER != ClassLoader.getSystemClassLoader();
+    /**
+     * Whether the runtime was loaded from where the Servlet specification puts the jars of a web application. A class
+     * loader of its own is not enough: that of an executable jar lives as long as the JVM.
+     */
+    public static final boolean IS_POSSIBLE = LOADER != null
+            && LOADER != ClassLoader.getSystemClassLoader()
+            && String.valueOf(Unloading.class.getResource("Unloading.class")).contains("/WEB-INF/lib/");
 
     private Unloading() {}
 
