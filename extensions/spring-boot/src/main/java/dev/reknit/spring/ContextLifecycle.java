@@ -6,6 +6,7 @@ import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
@@ -51,6 +52,7 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
         this.context = context;
         this.beans = context.getBeanFactory();
         this.test = test;
+        SystemTime.resume(); // In a WAR, closing the previous context has paused the runtime.
         activate();
         ownsStores = Stores.of(Environment.system()).open().isEmpty()
                 || OPEN.stream().anyMatch(each -> each.test == test && each.ownsStores);
