@@ -80,12 +80,20 @@ final class Redeployments {
         assertThat(get("policies")).isEqualTo(ANSWERS);
         assertThat(get("visit")).isEqualTo(String.valueOf(number));
         if (number == 1) {
+            assertThat(await(Redeployments::timeoutThreadWaitsWithoutPolling))
+                    .as("idle")
+                    .isTrue();
             useAfterShutdown();
         } else if (number == 2) {
             assertThat(get("order")).isEqualTo("paid");
             awaitBeans("Store");
         }
         tomcat.getHost().removeChild(context);
+    }
+
+    private static boolean timeoutThreadWaitsWithoutPolling() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(each -> each.getName().equals("reknit-timeout") && each.getState() == Thread.State.WAITING);
     }
 
     private void useAfterShutdown() throws Exception {

@@ -97,6 +97,7 @@ public final class SystemTime implements Clock, Scheduler {
         paused = now;
         Unloading.setStopped(now);
         PausableTimer.update();
+        TimeoutWatchdog.INSTANCE.unpark();
         Timer.INSTANCE.allowCoreThreadTimeOut(now);
     }
 

@@ -156,6 +156,13 @@ final class TimeoutWatchdog implements Watch {
         }
     }
 
+    /** Makes the thread, if there is one, notice a pause. */
+    synchronized void unpark() {
+        if (thread != null) {
+            LockSupport.unpark(thread);
+        }
+    }
+
     private synchronized void unparkOrStart() {
         if (thread != null) {
             LockSupport.unpark(thread);
@@ -206,7 +213,9 @@ final class TimeoutWatchdog implements Watch {
     }
 
     private void park(long until) {
-        long wait = SystemTime.idleWait(until == NEVER ? NEVER : until - now());
+        long due = until == NEVER ? NEVER : until - now();
+        // During a pause, the thread must end soon after the last call, which does not wake it.
+        long wait = SystemTime.isPaused() ? SystemTime.idleWait(due) : due;
         if (wait == NEVER) {
             LockSupport.park(this);
         } else {
