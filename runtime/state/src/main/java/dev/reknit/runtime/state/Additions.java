@@ -69,7 +69,8 @@ public final class Additions {
 
     /** Reports the additions to an object since it was copied, if it is a plain collection. */
     static void report(Saved<?, ?> copy, WrittenValues to) {
-        if (isPlainCollection(copy.object()) && (copy.asksOthers() || !copy.holds())) {
+        // Testing a set or map for changes may call the application's hashCode, so those are always matched.
+        if (isPlainCollection(copy.object()) && (copy.dependsOnOthers() || !copy.isUnchanged())) {
             Additions additions = new Additions(copy);
             additions.match();
             additions.report(to, copy.object() instanceof Map);
@@ -87,11 +88,11 @@ public final class Additions {
             } else if (old == before.size() || isAdded(old, at)) {
                 added.add(at++);
             } else {
-                removed(old++);
+                noteRemoved(old++);
             }
         }
         while (old < before.size() && !added.isEmpty()) {
-            removed(old++);
+            noteRemoved(old++);
         }
     }
 
@@ -115,20 +116,21 @@ public final class Additions {
                 && before.value(old) == now.value(at);
     }
 
-    private void removed(int old) {
+    private void noteRemoved(int old) {
         removed.computeIfAbsent(before.keys[old], any -> new ArrayList<>(1)).add(before.value(old));
     }
 
+    /** Reports the unmatched entries. A key that is also in {@code removed} has only moved, or has a new value. */
     private void report(WrittenValues to, boolean isMap) {
         for (int at : added) {
             Object key = now.keys[at];
-            List<@Nullable Object> had = removed.get(key);
-            if (had == null || had.isEmpty()) {
+            List<@Nullable Object> oldValues = removed.get(key);
+            if (oldValues == null || oldValues.isEmpty()) {
                 to.given(key);
                 if (isMap) {
                     to.mapped(key, now.value(at));
                 }
-            } else if (had.remove(had.size() - 1) != now.value(at)) {
+            } else if (oldValues.remove(oldValues.size() - 1) != now.value(at)) {
                 to.mapped(key, now.value(at));
             }
         }

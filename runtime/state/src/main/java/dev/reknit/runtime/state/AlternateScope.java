@@ -16,20 +16,21 @@ public final class AlternateScope implements StandInScope {
     /** Creates an instance. The runtime loads this class by name. */
     public AlternateScope() {}
 
+    /** Wraps the alternate in a scope of {@code method}. On a replicated object, it runs without that scope. */
     @Override
-    public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker standIn) {
+    public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker alternate) {
         String descriptor = GuardedMethod.descriptor(method);
         CheckpointGate gate = CheckpointGate.of(lookup, method.getName(), descriptor);
         return (self, arguments) -> {
             CommitListener listener =
                     self == null ? null : InstanceLock.of(self).listener();
             if (listener != null && listener.isReplicated()) {
-                return standIn.invoke(self, arguments);
+                return alternate.invoke(self, arguments);
             }
             Scope scope = gate.open(self, arguments);
             Object result;
             try {
-                result = standIn.invoke(self, arguments);
+                result = alternate.invoke(self, arguments);
             } catch (Throwable failure) {
                 scope.failed(failure);
                 throw failure;

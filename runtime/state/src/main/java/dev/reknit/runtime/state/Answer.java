@@ -7,19 +7,13 @@ package dev.reknit.runtime.state;
  * @hidden Internal; not part of the API.
  */
 public enum Answer {
-    /**
-     * The outcome may depend only on durable calls: the call failed, is atomic, or its method has its own
-     * {@code @Checkpointed}.
-     */
+    /** The call waits. This applies if it has failed or is atomic, or its method has its own {@code @Checkpointed}. */
     SAFE,
 
-    /** The outcome is as durable as the method's own journal record, or as the call of which it is an attempt. */
+    /** No extra wait: the call is as durable as its own journal record, or as the call of which it is an attempt. */
     JOURNALED,
 
-    /**
-     * The method returns a value, and is checkpointed only because its class is annotated. The method has not requested
-     * to wait for durability.
-     */
+    /** The call does not wait: its method is checkpointed only because the class is annotated. It returns a value. */
     VALUE,
 
     /** Like {@link #VALUE}, for a method that returns nothing. */

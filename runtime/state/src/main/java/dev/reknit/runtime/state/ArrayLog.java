@@ -33,7 +33,7 @@ public final class ArrayLog {
         if (index < 0 || index >= length) {
             return;
         }
-        save(array, index, log, log.arrays().element(array, length, log.scopeEpoch()));
+        save(array, index, log, log.arrays().beforeElementWrite(array, length, log.scopeEpoch()));
     }
 
     /** Called before {@code System.arraycopy} or a similar method writes to a range. */
@@ -66,11 +66,11 @@ public final class ArrayLog {
             save(array, 0, log, log.arrays().all(array, log.scopeEpoch()));
         }
         if (array instanceof @Nullable Object[] references && log.arrays().expose(array, log.scopeEpoch())) {
-            elements(references, log);
+            copyReferenced(references, log);
         }
     }
 
-    private static void elements(@Nullable Object[] references, UndoLog log) {
+    private static void copyReferenced(@Nullable Object[] references, UndoLog log) {
         for (Object each : references) {
             if (each != null && each.getClass().isArray()) {
                 all(each, log);
@@ -85,7 +85,7 @@ public final class ArrayLog {
         write(to, toAt, count, log);
         System.arraycopy(from, at, to, toAt, count);
         if (from != to && to instanceof Object[]) {
-            log.arrays().filled(to);
+            log.arrays().receivedElements(to);
         }
     }
 
@@ -118,19 +118,19 @@ public final class ArrayLog {
     private static void save(Object array, int index, UndoLog log, ArrayMarks.Save save) {
         switch (save) {
             case NOTHING -> {}
-            case ELEMENT -> element(array, index, log);
+            case ELEMENT -> logElement(array, index, log);
             case WHOLE -> whole(array, log);
         }
     }
 
-    private static void element(Object array, int index, UndoLog log) {
-        log.begin(2, 2);
+    private static void logElement(Object array, int index, UndoLog log) {
+        log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 2);
         if (array instanceof Object[] references) {
             log.put(references[index]);
             log.put(0L);
         } else {
             log.put((Object) null);
-            log.put(number(array, index));
+            log.put(bitsAt(array, index));
         }
         log.put(array);
         log.put((long) index);
@@ -139,23 +139,23 @@ public final class ArrayLog {
 
     /** Saves all elements. */
     static void whole(Object array, UndoLog log) {
-        log.begin(2, 0);
+        log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 0);
         log.put(copyOf(array));
         log.put(array);
         log.end(WHOLE);
         log.arrays().copied(array);
     }
 
-    /** Reports the current value of an element. */
+    /** Adds an element's value to the hash that checks a replay, or notes that the hash omits this write. */
     static void report(Object array, int index, WrittenValues to) {
         if (to.follows(array)) {
-            element(array, index, to);
+            reportElement(array, index, to);
         } else {
             to.passedOver();
         }
     }
 
-    /** Reports the elements that differ from a copy. */
+    /** Like {@link #report(Object, int, WrittenValues)}, for the elements that differ from a copy. */
     static void report(Object array, Object before, WrittenValues to) {
         int length = Array.getLength(array);
         if (length > MAX_COMPARED || !to.follows(array)) {
@@ -165,17 +165,17 @@ public final class ArrayLog {
         for (int i = 0; i < length; i++) {
             if (array instanceof Object[] references
                     ? references[i] != ((Object[]) before)[i]
-                    : number(array, i) != number(before, i)) {
-                element(array, i, to);
+                    : bitsAt(array, i) != bitsAt(before, i)) {
+                reportElement(array, i, to);
             }
         }
     }
 
-    private static void element(Object array, int index, WrittenValues to) {
+    private static void reportElement(Object array, int index, WrittenValues to) {
         if (array instanceof Object[] references) {
             to.element(index, references[index], 0);
         } else {
-            to.element(index, null, number(array, index));
+            to.element(index, null, bitsAt(array, index));
         }
     }
 
@@ -189,7 +189,7 @@ public final class ArrayLog {
         return copy;
     }
 
-    private static long number(Object array, int index) {
+    private static long bitsAt(Object array, int index) {
         if (array instanceof int[] ints) {
             return ints[index];
         }
@@ -214,30 +214,31 @@ public final class ArrayLog {
         return Float.floatToRawIntBits(((float[]) array)[index]);
     }
 
-    private static void set(Object array, int index, long number) {
+    private static void set(Object array, int index, long bits) {
         if (array instanceof int[] ints) {
-            ints[index] = (int) number;
+            ints[index] = (int) bits;
         } else if (array instanceof long[] longs) {
-            longs[index] = number;
+            longs[index] = bits;
         } else if (array instanceof double[] doubles) {
-            doubles[index] = Double.longBitsToDouble(number);
+            doubles[index] = Double.longBitsToDouble(bits);
         } else if (array instanceof byte[] bytes) {
-            bytes[index] = (byte) number;
+            bytes[index] = (byte) bits;
         } else if (array instanceof boolean[] booleans) {
-            booleans[index] = number != 0;
+            booleans[index] = bits != 0;
         } else if (array instanceof char[] chars) {
-            chars[index] = (char) number;
+            chars[index] = (char) bits;
         } else if (array instanceof short[] shorts) {
-            shorts[index] = (short) number;
+            shorts[index] = (short) bits;
         } else {
-            ((float[]) array)[index] = Float.intBitsToFloat((int) number);
+            ((float[]) array)[index] = Float.intBitsToFloat((int) bits);
         }
     }
 
     /** An entry whose last reference is the array. */
     private abstract static class ArrayUndo extends Undo {
+        /** Also passes the array's write count to the enclosing scope. Redundant if that has an older full copy. */
         @Override
-        boolean isNeedless(UndoLog log, LogScope ending) {
+        boolean isRedundant(UndoLog log, LogScope ending) {
             return log.arrays().handOver(Objects.requireNonNull(log.takeReference()), ending.outerEpoch());
         }
 
@@ -252,12 +253,12 @@ public final class ArrayLog {
         protected void undo(UndoLog log) {
             int index = (int) log.takeNumber();
             Object array = Objects.requireNonNull(log.takeReference());
-            long number = log.takeNumber();
+            long bits = log.takeNumber();
             Object reference = log.takeReference();
             if (array instanceof @Nullable Object[] references) {
                 references[index] = reference;
             } else {
-                set(array, index, number);
+                set(array, index, bits);
             }
         }
 

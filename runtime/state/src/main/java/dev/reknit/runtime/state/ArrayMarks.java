@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a write to an array logs one element or copies the whole array. It counts the writes to each array in
  * each of a thread's open {@linkplain dev.reknit.runtime.state scopes}. Elements are logged one by one until the
  * entries take as much memory as a copy; then the array is copied. So the cost is proportional to the writes, and at
- * most a few times that of a copy.
+ * most a few times that of a copy. A scope is identified by its <i>epoch</i>, which is higher for inner scopes. This
+ * class is unrelated to the mark of a part.
  */
 final class ArrayMarks {
     /** An array of up to this many elements is copied at once, which is cheaper than counting. */
@@ -22,23 +23,23 @@ final class ArrayMarks {
     private static final int MAX_RETAINED = 64;
 
     /** The approximate size of an element's entry, in bytes. */
-    private static final int ENTRY = 32;
+    private static final int ENTRY_BYTES = 32;
 
     private final UndoLog log;
     private IdentityHashMap<Object, Usage> usages = new IdentityHashMap<>();
 
     /** The arrays whose element entries take as much memory as a copy. */
-    private final ArrayList<Object> spent = new ArrayList<>(0);
+    private final ArrayList<Object> overBudget = new ArrayList<>(0);
 
     /**
-     * The most recently written array, if the log has a full copy of it. {@code wholeIn} is the epoch of the scope to
-     * which that copy belongs.
+     * The most recently written array, if the log has a full copy of it. {@code lastCopiedEpoch} is the epoch of the
+     * scope to which that copy belongs.
      */
-    private @Nullable Object whole;
+    private @Nullable Object lastCopied;
 
-    private long wholeIn;
+    private long lastCopiedEpoch;
 
-    private int saved;
+    private int entryCount;
 
     ArrayMarks(UndoLog log) {
         this.log = log;
@@ -74,7 +75,7 @@ final class ArrayMarks {
         }
 
         /** Returns whether logging another element would take more memory than copying the array. */
-        boolean isSpent() {
+        boolean isOverBudget() {
             return !isCopied() && elements >= budget;
         }
     }
@@ -88,16 +89,16 @@ final class ArrayMarks {
 
     /** The fast path: returns true if the array is known to have a full copy in this epoch. */
     boolean isSaved(Object array, long epoch) {
-        return array == whole && epoch == wholeIn;
+        return array == lastCopied && epoch == lastCopiedEpoch;
     }
 
     /** Notes the write of one element. */
-    Save element(Object array, int length, long epoch) {
-        Usage usage = usage(array, epoch, length <= SMALL ? 0 : (int) ((long) length * size(array) / ENTRY));
-        if (usage.isCopied() || usage.isSpent()) {
-            return whole(usage, array, epoch);
+    Save beforeElementWrite(Object array, int length, long epoch) {
+        Usage usage = usage(array, epoch, length <= SMALL ? 0 : (int) ((long) length * size(array) / ENTRY_BYTES));
+        if (usage.isCopied() || usage.isOverBudget()) {
+            return wholeUnlessCopied(usage, array, epoch);
         }
-        saved++;
+        entryCount++;
         usage.elements++;
         return Save.ELEMENT;
     }
@@ -115,16 +116,16 @@ final class ArrayMarks {
 
     /** Notes that anything in the array may be written. */
     Save all(Object array, long epoch) {
-        return whole(usage(array, epoch, 0), array, epoch);
+        return wholeUnlessCopied(usage(array, epoch, 0), array, epoch);
     }
 
-    private Save whole(Usage usage, Object array, long epoch) {
+    private Save wholeUnlessCopied(Usage usage, Object array, long epoch) {
         if (usage.isCopied()) {
             log.interim().writtenAgain(array);
             remember(array, epoch);
             return Save.NOTHING;
         }
-        saved++;
+        entryCount++;
         return Save.WHOLE;
     }
 
@@ -147,15 +148,15 @@ final class ArrayMarks {
     }
 
     /** Notes that an array has received elements of unknown origin, which may not have been copied. */
-    void filled(Object array) {
+    void receivedElements(Object array) {
         for (Usage each = usages.get(array); each != null; each = each.outer) {
             each.exposedIn = 0;
         }
     }
 
     /** Returns the number of entries that were made for arrays and their elements. */
-    int saved() {
-        return saved;
+    int entryCount() {
+        return entryCount;
     }
 
     /**
@@ -171,8 +172,8 @@ final class ArrayMarks {
         if (usage != null && usage.epoch == log.scopeEpoch()) {
             usage = handOver(usage, toEpoch);
             usages.put(array, usage);
-            if (usage.isSpent() && usage.elements > 0) {
-                spent.add(array);
+            if (usage.isOverBudget() && usage.elements > 0) {
+                overBudget.add(array);
             }
         }
         return usage != null && usage.epoch == toEpoch && usage.copiedIn < log.scopeEpoch();
@@ -182,9 +183,9 @@ final class ArrayMarks {
      * Makes full copies, for the enclosing scope, of the arrays whose element budget nested calls have used up. This
      * happens between the calls, so that the entries of a call do not depend on its enclosing scopes.
      */
-    void saveSpent() {
-        while (!spent.isEmpty()) {
-            ArrayLog.whole(spent.remove(spent.size() - 1), log);
+    void copyOverBudget() {
+        while (!overBudget.isEmpty()) {
+            ArrayLog.whole(overBudget.remove(overBudget.size() - 1), log);
         }
     }
 
@@ -202,10 +203,11 @@ final class ArrayMarks {
     }
 
     private void remember(Object array, long epoch) {
-        whole = array;
-        wholeIn = epoch;
+        lastCopied = array;
+        lastCopiedEpoch = epoch;
     }
 
+    /** Returns the array's usage in a scope, creating it if needed. Discards the usages of scopes that have ended. */
     private Usage usage(Object array, long epoch, int budget) {
         Usage usage = usages.get(array);
         while (usage != null && usage.epoch != epoch && !log.isOpen(usage.epoch)) {
@@ -220,13 +222,13 @@ final class ArrayMarks {
 
     /** Disables the fast path for the next write, even if its array is saved. */
     void forgetLast() {
-        whole = null;
+        lastCopied = null;
     }
 
     void clear() {
         forgetLast();
-        if (!spent.isEmpty()) {
-            spent.clear();
+        if (!overBudget.isEmpty()) {
+            overBudget.clear();
         }
         if (usages.size() > MAX_RETAINED) {
             usages = new IdentityHashMap<>();

@@ -51,6 +51,7 @@ public final class CapturableTypes {
      */
     public static Verdict verdict(String className) {
         TypeRules.Rule rule = TypeRules.named(className);
+        // A rule with the reach JDK does not cover the application's subtypes, which the field may also hold.
         return rule == null || rule.reach() == TypeRules.Reach.JDK
                 ? Verdict.UNKNOWN
                 : new Verdict(rule.kind(), rule.reason());

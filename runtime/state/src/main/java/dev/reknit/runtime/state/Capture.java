@@ -21,9 +21,10 @@ final class Capture implements Codec.References {
     private final Deque<Found> found = new ArrayDeque<>(4);
     private final List<Saved<?, ?>> saved = new ArrayList<>(2);
     private final List<Unsaved> unsaved = new ArrayList<>(0);
-    private final boolean refuses;
+    private final boolean failsIfUncapturable;
     private @Nullable Object reachedFrom;
 
+    /** The objects that this traversal has added to {@code seen}. They are removed again if it fails. */
     private final List<Object> added = new ArrayList<>(2);
 
     /** The largest collection that was saved; null if none is large. */
@@ -47,18 +48,18 @@ final class Capture implements Codec.References {
      * Begins a traversal.
      *
      * @param seen the objects that are already saved; newly saved objects are added
-     * @param refuses whether to fail if an object cannot be captured
+     * @param failsIfUncapturable whether to fail if an object cannot be captured
      */
-    Capture(CaptureLayouts layouts, Set<Object> seen, boolean refuses) {
+    Capture(CaptureLayouts layouts, Set<Object> seen, boolean failsIfUncapturable) {
         this.layouts = layouts;
         this.seen = seen;
-        this.refuses = refuses;
+        this.failsIfUncapturable = failsIfUncapturable;
     }
 
-    /** Adds the receiver as a root. Its fields are copied even if its type is normally shared, such as an enum. */
+    /** Adds the receiver as a root. Its fields are copied even if its type normally needs no copy, such as an enum. */
     void root(Object self) {
         durable = InstanceLock.isDurable(self);
-        take(self, self.getClass(), layouts.inside(self.getClass()));
+        enqueue(self, self.getClass(), layouts.ofReceiver(self.getClass()));
     }
 
     /** Adds a root that a call has reached from its receiver, so that a rejection can name the field. */
@@ -70,27 +71,27 @@ final class Capture implements Codec.References {
     /** Adds another root. */
     void root(@Nullable Object object, String name) {
         if (object != null) {
-            take(object, name, layouts.of(object.getClass()));
+            enqueue(object, name, layouts.of(object.getClass()));
         }
     }
 
     /**
      * Runs the traversal, and returns the snapshot.
      *
-     * @throws StateCaptureException if an object cannot be captured and {@code refuses} is set
+     * @throws StateCaptureException if an object cannot be captured and {@code failsIfUncapturable} is set
      */
     GraphSnapshot finish() {
-        boolean whole = false;
+        boolean completed = false;
         try {
             for (Found each = found.poll(); each != null; each = found.poll()) {
-                for (Codec<?, ?> part : each.layout().parts()) {
-                    save(part, each);
+                for (Codec<?, ?> codec : each.layout().parts()) {
+                    save(codec, each);
                 }
             }
-            whole = true;
+            completed = true;
             return new GraphSnapshot(saved, unsaved, added.size() - unsaved.size());
         } finally {
-            if (!whole) {
+            if (!completed) {
                 added.forEach(seen::remove);
             }
         }
@@ -116,7 +117,7 @@ final class Capture implements Codec.References {
         } catch (Exception | LinkageError failure) {
             String reason = "reading " + object.getClass().getName() + " threw " + failure;
             if (!found.optional()) {
-                leaveOut(new Unsaved(object, found.place(), reason, failure));
+                failOrRecord(new Unsaved(object, found.place(), reason, failure));
             }
             return;
         } catch (Error fatal) {
@@ -137,7 +138,7 @@ final class Capture implements Codec.References {
     @Override
     public void field(@Nullable Object target, String name) {
         if (target != null) {
-            take(target, name, layouts.of(target.getClass()));
+            enqueue(target, name, layouts.of(target.getClass()));
         }
     }
 
@@ -146,7 +147,7 @@ final class Capture implements Codec.References {
         if (target != null) {
             CaptureLayout layout = layouts.of(target.getClass());
             if (!layout.isShared()) {
-                take(target, index, layout);
+                enqueue(target, index, layout);
             }
         }
     }
@@ -156,18 +157,19 @@ final class Capture implements Codec.References {
         if (key != null) {
             CaptureLayout layout = layouts.of(key.getClass());
             if (!layout.isShared()) {
-                take(key, new ObjectPath.Key(key), layout);
+                enqueue(key, new ObjectPath.Key(key), layout);
             }
         }
         if (value != null) {
             CaptureLayout layout = layouts.of(value.getClass());
             if (!layout.isShared()) {
-                take(value, new ObjectPath.Value(key), layout);
+                enqueue(value, new ObjectPath.Value(key), layout);
             }
         }
     }
 
-    private void take(Object target, Object step, CaptureLayout layout) {
+    /** Queues an object unless it needs no copy. {@code step} is the last step of its {@link ObjectPath}. */
+    private void enqueue(Object target, Object step, CaptureLayout layout) {
         if (layout.isShared() || (durable && !(target instanceof Tracked) && Host.isComponent(target))) {
             return;
         }
@@ -181,7 +183,7 @@ final class Capture implements Codec.References {
                 found.add(new Found(target, at, layout, optional));
             } else {
                 String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
-                leaveOut(new Unsaved(target, at, reason, null));
+                failOrRecord(new Unsaved(target, at, reason, null));
             }
         }
     }
@@ -194,8 +196,8 @@ final class Capture implements Codec.References {
         return TypeRules.isJdk(object.getClass()) && object.getClass().getName().contains("EntrySet");
     }
 
-    private void leaveOut(Unsaved part) {
-        if (refuses) {
+    private void failOrRecord(Unsaved part) {
+        if (failsIfUncapturable) {
             ObjectPath path = reachedFrom == null ? null : PathSearch.find(reachedFrom, part.object());
             throw new StateCaptureException(
                     (path == null ? part.place() : path) + " cannot be captured: " + part.reason()

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusal the problem and its remedy, worded to follow "it is a X, "; null if the class can be captured
  */
 record CaptureLayout(List<Codec<?, ?>> parts, @Nullable String refusal) {
-    /** The layout of a class whose instances are immutable, or not part of the state. */
+    /** The layout of a class whose instances are immutable, or not part of the state. Copies share them. */
     static final CaptureLayout SHARED = new CaptureLayout(List.of(), null);
 
     static CaptureLayout refused(String reason) {

@@ -18,8 +18,8 @@ final class CaptureLayouts {
 
     private final MethodHandles.Lookup woven;
     private final boolean isAtomic;
-    private final ClassValue<CaptureLayout> reached = remember(this::examine);
-    private final ClassValue<CaptureLayout> inside = remember(this::dissect);
+    private final ClassValue<CaptureLayout> reachedLayouts = cache(this::layoutByRules);
+    private final ClassValue<CaptureLayout> receiverLayouts = cache(this::layoutOfFields);
 
     /**
      * Creates an empty cache.
@@ -27,7 +27,7 @@ final class CaptureLayouts {
      * @param woven the lookup of the woven class, for modules that are not open to this one
      */
     CaptureLayouts(MethodHandles.Lookup woven) {
-        this(woven, false);
+        this(woven, /* isAtomic= */ false);
     }
 
     /** Creates an empty cache. An atomic call may change durable state, so it rolls back every field that is saved. */
@@ -36,7 +36,7 @@ final class CaptureLayouts {
         this.isAtomic = isAtomic;
     }
 
-    private static ClassValue<CaptureLayout> remember(Function<Class<?>, CaptureLayout> how) {
+    private static ClassValue<CaptureLayout> cache(Function<Class<?>, CaptureLayout> how) {
         return new ClassCache<>() {
             @Override
             protected CaptureLayout computeValue(Class<?> type) {
@@ -47,15 +47,17 @@ final class CaptureLayouts {
 
     /** Returns the layout for an object that the traversal has reached. */
     CaptureLayout of(Class<?> type) {
-        return reached.get(type);
+        return reachedLayouts.get(type);
     }
 
-    /** Returns the layout for the receiver of a call, whose fields are copied even if its type is normally shared. */
-    CaptureLayout inside(Class<?> type) {
-        return inside.get(type);
+    /**
+     * Returns the layout for the receiver of a call, whose fields are copied even if its type normally needs no copy.
+     */
+    CaptureLayout ofReceiver(Class<?> type) {
+        return receiverLayouts.get(type);
     }
 
-    private CaptureLayout examine(Class<?> type) {
+    private CaptureLayout layoutByRules(Class<?> type) {
         if (type.isArray()) {
             return new CaptureLayout(List.of(JdkCodecs.array(type)), null);
         }
@@ -68,7 +70,7 @@ final class CaptureLayouts {
         }
         TypeRules.Rule rule = TypeRules.find(type);
         if (rule == null) {
-            return inside(type);
+            return ofReceiver(type); // Without a rule, it is copied field by field, as a receiver is.
         }
         return switch (rule.kind()) {
             case SHARED, UNKNOWN -> CaptureLayout.SHARED;
@@ -78,7 +80,7 @@ final class CaptureLayouts {
     }
 
     /** Returns the layout of an application class: its fields, and the contents of the JDK class that it extends. */
-    private CaptureLayout dissect(Class<?> type) {
+    private CaptureLayout layoutOfFields(Class<?> type) {
         try {
             return parts(type);
         } catch (LinkageError missing) {
@@ -89,14 +91,15 @@ final class CaptureLayouts {
     private CaptureLayout parts(Class<?> type) {
         List<Codec<?, ?>> parts = new ArrayList<>();
         Class<?> each = type;
-        boolean extended = false;
+        boolean hasUnwovenSubclass = false;
         for (; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
             TrackedFields logged = TrackedFields.of(each);
-            boolean unseen = extended;
+            boolean isExtendedByUnwoven = hasUnwovenSubclass;
             List<Field> fields = Arrays.stream(each.getDeclaredFields())
-                    .filter(field -> FollowedFields.isState(field) && !logged.logs(field, unseen))
+                    .filter(field -> FollowedFields.isState(field) && !logged.logs(field, isExtendedByUnwoven))
                     .toList();
-            extended |= !logged.woven();
+            hasUnwovenSubclass |= !logged.woven();
+            // A library may keep data in transient fields. Those of the application's own classes are not state.
             List<Field> transients = Arrays.stream(each.getDeclaredFields())
                     .filter(field -> !FollowedFields.isState(field)
                             && FollowedFields.isStateOf(type, field)
@@ -104,10 +107,10 @@ final class CaptureLayouts {
                     .toList();
             try {
                 if (!fields.isEmpty()) {
-                    parts.add(FieldsCodec.of(lookupIn(each), fields, false));
+                    parts.add(FieldsCodec.of(lookupIn(each), fields, /* isTransient= */ false));
                 }
                 if (!transients.isEmpty()) {
-                    parts.add(FieldsCodec.of(lookupIn(each), transients, true));
+                    parts.add(FieldsCodec.of(lookupIn(each), transients, /* isTransient= */ true));
                 }
             } catch (IllegalAccessException closed) {
                 return CaptureLayout.refused(closedTo(each));

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class CheckpointGate {
-    /** Whether any environment has a pool. Until then, calls do not load {@link PoolOrder}. */
+    /** Whether any environment has a connection pool. Until then, calls do not load {@link PoolOrder}. */
     static volatile boolean hasPools;
 
     private final MethodHandles.Lookup lookup;
@@ -86,9 +86,9 @@ public final class CheckpointGate {
                 FailureMatcher.any(),
                 (self, result) -> false,
                 withArguments,
-                false,
+                /* readOnly= */ false,
                 Answer.JOURNALED,
-                Long.MAX_VALUE,
+                /* lockNanos= */ Long.MAX_VALUE,
                 new CaptureLayouts(lookup),
                 new AtomicBoolean()));
         return gate;
@@ -117,13 +117,16 @@ public final class CheckpointGate {
         if (listener != null
                 && listener.joinsTransactions()
                 && !plan.readOnly()
-                && UndoLog.ofThread().mayJoin(self)) {
+                && UndoLog.ofThread().mayJoinTransaction(self)) {
             listener.joinTransaction(this);
         }
-        return plan.usesPool().get() ? openAfterPools(plan, self, arguments) : lockAndOpen(plan, self, arguments);
+        return plan.usesPool().get()
+                ? reserveConnectionsAndOpen(plan, self, arguments)
+                : lockAndOpen(plan, self, arguments);
     }
 
-    private static Scope openAfterPools(CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
+    private static Scope reserveConnectionsAndOpen(
+            CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
         return PoolOrder.open(plan.site(), PoolOrder.Call.OTHER, () -> lockAndOpen(plan, self, arguments));
     }
 
@@ -158,7 +161,7 @@ public final class CheckpointGate {
         return gate;
     }
 
-    /** As {@link PoolOrder#isUsed}. */
+    /** Returns whether any environment has a connection pool, whose connections calls reserve before they lock. */
     @Internal
     public static boolean hasPools() {
         return hasPools;
@@ -222,13 +225,14 @@ public final class CheckpointGate {
      */
     private static Scope lockAndOpen(CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
         UndoLog log = UndoLog.ofThread();
+        // The log is busy while the runtime copies or restores state, which may call the application's methods.
         if (log.isBusy()) {
             return Scope.UNGUARDED;
         }
         HeldLocks unit = log.unit();
         InstanceLock lock = InstanceLock.of(self);
         if (unit != null) {
-            unit.admit(plan.site());
+            unit.throwIfCallsRefused(plan.site());
             unit.retain(self, lock);
         }
         int heldBefore = lock.getHoldCount();
@@ -240,7 +244,7 @@ public final class CheckpointGate {
                 lock.enter(self, plan.site());
             }
             if (unit != null && heldBefore == 0) {
-                lock.holder(unit);
+                lock.holder(unit); // The transaction keeps the lock after this call.
             }
             scope = log.open(plan, self, lock);
             scope.heldBefore = heldBefore;
@@ -264,26 +268,26 @@ public final class CheckpointGate {
         if (log.isBusy()) {
             return Scope.UNGUARDED;
         }
-        unit.limit(plan.lockNanos());
+        unit.setLockTimeoutIfAbsent(plan.lockNanos());
         boolean isNew = log.unit() != unit;
         if (isNew) {
-            refuseWithin(log, plan);
+            refuseIfNested(log, plan);
             log.begin(unit);
         }
         LogScope scope;
         try {
             unit.enter(self, arguments, plan.site());
-            scope = log.open(plan, self, null);
+            scope = log.open(plan, self, /* lock= */ null);
         } catch (Throwable failure) {
             if (isNew) {
-                log.ended(true);
+                log.ended(/* isRolledBack= */ true);
             }
             throw failure;
         }
         return scope.opened(plan, self, arguments);
     }
 
-    private static void refuseWithin(UndoLog log, CheckpointPlan plan) {
+    private static void refuseIfNested(UndoLog log, CheckpointPlan plan) {
         if (log.depth() > 0) {
             CheckpointPlan around = Objects.requireNonNull(log.scope(log.depth() - 1).plan);
             String why = plan.method().annotation(Atomic.class) != null

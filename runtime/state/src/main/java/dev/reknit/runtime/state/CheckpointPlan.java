@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  * @param rejects the results that cause a rollback
  * @param arguments whether the arguments are rolled back as well
  * @param readOnly whether a call that changes anything is rejected
- * @param answer the durability that a normal return requires
+ * @param answer whether a normal return waits until the changes that the call may have read are durable
  * @param lockNanos how long an atomic method waits for the lock of an object
- * @param usesPool set once a call has asked a pool of the {@link PoolOrder} for a connection
+ * @param usesPool set once a call has needed a database connection, so that later calls {@linkplain PoolOrder reserve}
+ *     one before they lock
  */
 record CheckpointPlan(
         GuardedMethod method,
@@ -57,10 +58,10 @@ record CheckpointPlan(
                     FailureMatcher.any(),
                     rejects(method),
                     atomic.arguments(),
-                    false,
+                    /* readOnly= */ false,
                     Answer.SAFE,
                     Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
-                    new CaptureLayouts(lookup, true),
+                    new CaptureLayouts(lookup, /* isAtomic= */ true),
                     new AtomicBoolean());
         }
         boolean journaled = method.annotation(Journaled.class) != null;
@@ -84,7 +85,7 @@ record CheckpointPlan(
                 checkpointed.arguments(),
                 readOnly,
                 journaled ? Answer.JOURNALED : answer(method),
-                Long.MAX_VALUE,
+                /* lockNanos= */ Long.MAX_VALUE,
                 new CaptureLayouts(lookup),
                 new AtomicBoolean());
     }
@@ -96,16 +97,17 @@ record CheckpointPlan(
         return method.method().getReturnType() == void.class ? Answer.VOID : Answer.VALUE;
     }
 
+    /** Builds the test for a result that counts as a failure, asks for a retry, or is not accepted. */
     private static ResultTest rejects(GuardedMethod method) {
         Retry retry = method.annotation(Retry.class);
         Redundant redundant = method.annotation(Redundant.class);
-        ResultTest again = test(method, "Retry.on", retry == null || method.asynchronous() ? "" : retry.on());
+        ResultTest retryOn = test(method, "Retry.on", retry == null || method.asynchronous() ? "" : retry.on());
         ResultTest accept = test(method, "Redundant.accept", redundant == null ? "" : redundant.accept());
         Classification classification = (retry == null && redundant == null) || method.asynchronous()
                 ? Classification.DEFAULT
                 : Classification.of(method, method.annotation(Classify.class), null);
         return (self, result) -> !classification.verdict(self, result, null).isAnswer()
-                || (again != null && again.test(self, result))
+                || (retryOn != null && retryOn.test(self, result))
                 || (accept != null && !accept.test(self, result));
     }
 
@@ -113,15 +115,15 @@ record CheckpointPlan(
         return name.isEmpty() ? null : method.resultTest(attribute, name);
     }
 
-    /** As {@link CheckpointGate#forTransaction}. */
+    /** Returns the plan for a call that joins a database transaction: that of a default {@code @Atomic} method. */
     CheckpointPlan forTransaction() {
         long defaultLockTimeout = Nanos.of(10, ChronoUnit.SECONDS);
         return new CheckpointPlan(
                 method,
                 FailureMatcher.any(),
                 rejects,
-                false,
-                false,
+                /* arguments= */ false,
+                /* readOnly= */ false,
                 Answer.SAFE,
                 defaultLockTimeout,
                 layouts,

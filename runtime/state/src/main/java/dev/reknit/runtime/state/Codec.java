@@ -16,20 +16,20 @@ abstract class Codec<T, S> {
     /**
      * Whether the object has the saved contents: the same objects, in the same order.
      *
-     * @param written whether {@link #write} was called, so that an order that the type does not
+     * @param wasRestored whether {@link #write} was called, so that an order that the type does not
      *     promise may differ
      */
-    abstract boolean holds(T object, S saved, boolean written) throws Throwable;
+    abstract boolean holds(T object, S saved, boolean wasRestored) throws Throwable;
 
     /** Restores the contents, or as much of them as possible if an exception occurs. */
     abstract void write(T object, S saved) throws Throwable;
 
     /** Rehashes a table in which the hash codes of keys have changed. Returns false if that was unnecessary. */
-    boolean settle(T object) throws Throwable {
+    boolean rehashIfNeeded(T object) throws Throwable {
         return false;
     }
 
-    /** Reports the fields that differ from the saved contents, if this codec saves fields. */
+    /** If this codec saves fields, reports those that have changed, for the hash that checks a replay. */
     void reportReplaced(T object, S saved, WrittenValues to) throws Throwable {}
 
     /** Enumerates the objects that the contents refer to. */
@@ -39,7 +39,7 @@ abstract class Codec<T, S> {
      * Returns whether {@link #holds} or {@link #write} depends on the hash codes, order or contents of other objects,
      * which should then be restored first.
      */
-    boolean asksOthers() {
+    boolean dependsOnOthers() {
         return false;
     }
 

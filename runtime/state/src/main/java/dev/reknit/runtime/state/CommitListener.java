@@ -71,8 +71,8 @@ public interface CommitListener {
     default void joinTransaction(CheckpointGate method) {}
 
     /**
-     * Called when an outermost call on the object, or a transaction, is about to release the object's lock. Must not
-     * block.
+     * Called when an outermost call on the object, or a transaction, is about to release the object's lock.
+     * {@code answer} says whether the caller then waits for earlier calls to become durable. Must not block.
      *
      * @param site the method that was called; null for a transaction
      */
@@ -117,7 +117,9 @@ public interface CommitListener {
         return true;
     }
 
-    /** Returns whether a complete rollback of the current call is reported. Called with the object's lock held. */
+    /**
+     * Returns whether a complete rollback of the current call publishes an event. Called with the object's lock held.
+     */
     default boolean reportsRollback() {
         return true;
     }

@@ -35,8 +35,8 @@ final class Compensations {
     }
 
     /**
-     * Returns the tasks to run after a rollback of the log entries from the given position on, and of the given
-     * touches.
+     * Returns the tasks that commit these objects again, to be run after a rollback. That rollback will undo the log
+     * entries from position {@code from} on, and restore the copies in {@code touched}.
      */
     List<Runnable> prepare(UndoLog log, int from, List<Touch> touched) {
         if (committed.isEmpty()) {

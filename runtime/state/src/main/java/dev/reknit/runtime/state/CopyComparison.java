@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the difference between two {@linkplain DeepCopy deep copies} that is nearest to the root. It walks both copies
  * breadth-first, and assumes that a pair of nodes it has already visited is equal, so that cycles terminate. The
- * elements of unordered collections are paired by their identity or their stored number, which takes linear time. Values
- * have neither, so they are paired by a shallow hash, and by a trial comparison where the hash is ambiguous.
+ * elements of unordered collections are paired by their identity or their stored number, which takes linear time.
+ * Values have neither, so they are paired by a shallow hash, and by a trial comparison where the hash is ambiguous.
  *
  * <p>Two kinds of differences are expected, and ignored. The first is values that a constructor sets through final
- * fields, if recovery does not replace them; recovery itself verifies those. The second is the caches of library objects, meaning transient fields that
- * are null in one copy, and all internals of objects that have the same hash and text. Application objects within those
- * caches are still compared.
+ * fields, if recovery does not replace them; recovery itself verifies those. The second is the caches of library
+ * objects, meaning transient fields that are null in one copy, and all internals of objects that have the same hash and
+ * text. Application objects within those caches are still compared.
  */
 final class CopyComparison {
 
@@ -44,8 +44,8 @@ final class CopyComparison {
     /** Null unless one copy is live, and the other one decoded. */
     private final @Nullable LostTransients transients;
 
-    private final Deque<Place> open = new ArrayDeque<>();
-    private final Set<List<Node>> met = new HashSet<>();
+    private final Deque<Place> pending = new ArrayDeque<>();
+    private final Set<List<Node>> visited = new HashSet<>();
 
     /**
      * The counterpart, in the other copy, of each woven object. It is used to check that both copies share objects in
@@ -82,9 +82,9 @@ final class CopyComparison {
             boolean internal,
             boolean guessed) {
 
-        Place next(String name, Node one, Node other, boolean isFixed) {
+        Place next(String name, Node one, Node other, boolean isFinalStep) {
             boolean within = (internal && !one.isOwn) || (one.summary != null && one.summary.equals(other.summary));
-            return new Place(this, name, one, other, constructed && isFixed, within, guessed);
+            return new Place(this, name, one, other, constructed && isFinalStep, within, guessed);
         }
 
         Place asInternal() {
@@ -92,11 +92,18 @@ final class CopyComparison {
         }
 
         /** Keeps only the application's objects of two arrays. */
-        Place ownElements() {
-            return new Place(parent, step, ownElements(actual), ownElements(expected), constructed, false, guessed);
+        Place applicationElements() {
+            return new Place(
+                    parent,
+                    step,
+                    applicationElements(actual),
+                    applicationElements(expected),
+                    constructed,
+                    false,
+                    guessed);
         }
 
-        private static Node ownElements(Node array) {
+        private static Node applicationElements(Node array) {
             Node bag = new Node(null);
             bag.form = Form.SET;
             array.elements.stream().filter(each -> each.isOwn).forEach(bag.elements::add);
@@ -107,6 +114,7 @@ final class CopyComparison {
             return new Place(parent, step, actual, expected, constructed, internal, true);
         }
 
+        /** Returns the difference at this place; null if it is of a kind that is expected. */
         @Nullable
         Difference differs(String one, String other) {
             if (internal || (constructed && parent != null && !isMutable(actual))) {
@@ -160,14 +168,15 @@ final class CopyComparison {
 
     private @Nullable Difference run(DeepCopy actual, DeepCopy expected, boolean keepsFinals) {
         String root = actual.root().getClass().getSimpleName();
-        return run(new Place(null, root, actual.top(), expected.top(), keepsFinals, false, false));
+        return run(new Place(
+                null, root, actual.top(), expected.top(), keepsFinals, /* internal= */ false, /* guessed= */ false));
     }
 
     private @Nullable Difference run(Place start) {
-        open.add(start);
+        pending.add(start);
         Difference found = null;
-        while (found == null && !open.isEmpty()) {
-            found = compare(open.remove());
+        while (found == null && !pending.isEmpty()) {
+            found = compare(pending.remove());
         }
         return found;
     }
@@ -184,7 +193,7 @@ final class CopyComparison {
         if (actual.form == Form.OPAQUE || actual.form == Form.DURABLE) {
             return actual.object == expected.object ? null : place.differs();
         }
-        if (actual.form == Form.VALUE || !isFirstMeeting(List.of(actual, expected))) {
+        if (actual.form == Form.VALUE || !isFirstVisit(List.of(actual, expected))) {
             return null;
         }
         Difference identity = compareIdentity(place);
@@ -196,7 +205,7 @@ final class CopyComparison {
             return new Difference(place.path() + '.' + lost.getName(), "set", "unset", lost, null);
         }
         if (place.internal && isArray(actual)) {
-            return compare(place.ownElements());
+            return compare(place.applicationElements());
         }
         return compareContents(!inPlace && isRebuiltTable(actual) ? place.asInternal() : place);
     }
@@ -227,16 +236,16 @@ final class CopyComparison {
         for (int i = 0; i < actual.fields.size(); i++) {
             Member field = actual.fields.get(i);
             boolean isEntry = actual.object == null;
-            String step = isEntry && i == 1 ? "" : "." + field.name();
+            String step = isEntry && i == 1 ? "" : "." + field.name(); // The path shows a map's value as [key].
             Node other = expected.fields.get(i).node();
             boolean isLazy = field.isTransient() && (field.node().object == null || other.object == null);
             if (!isLazy) {
-                open.add(place.next(step, field.node(), other, field.isFinal()));
+                pending.add(place.next(step, field.node(), other, field.isFinal()));
             }
         }
         if (actual.ordered && expected.ordered) {
             for (int i = 0; i < actual.elements.size(); i++) {
-                open.add(element(place, i, expected.elements.get(i)));
+                pending.add(element(place, i, expected.elements.get(i)));
             }
         } else {
             pairElements(place);
@@ -244,13 +253,13 @@ final class CopyComparison {
         return null;
     }
 
-    private boolean isFirstMeeting(List<Node> pair) {
+    private boolean isFirstVisit(List<Node> pair) {
         for (CopyComparison each = outer; each != null; each = each.outer) {
-            if (each.met.contains(pair)) {
+            if (each.visited.contains(pair)) {
                 return false;
             }
         }
-        return met.add(pair);
+        return visited.add(pair);
     }
 
     private @Nullable Difference compareIdentity(Place place) {
@@ -304,14 +313,14 @@ final class CopyComparison {
                 ambiguous.add(hash);
             }
             if (alike.size() == 1 && !ambiguous.contains(hash)) {
-                open.add(element(place, i, alike.remove(0)));
+                pending.add(element(place, i, alike.remove(0)));
             } else if (!takeMatch(place, i, alike)) {
                 unmatched.add(i);
             }
         }
         List<Node> left = candidates.values().stream().flatMap(List::stream).toList();
         for (int i = 0; i < unmatched.size(); i++) {
-            open.add(element(place, unmatched.get(i), left.get(i)).asGuess());
+            pending.add(element(place, unmatched.get(i), left.get(i)).asGuess());
         }
     }
 
@@ -337,7 +346,7 @@ final class CopyComparison {
             if (same == null || same.isEmpty()) {
                 unpaired.add(i);
             } else {
-                open.add(element(place, i, same.remove()));
+                pending.add(element(place, i, same.remove()));
             }
         }
         known.values().forEach(others::addAll);

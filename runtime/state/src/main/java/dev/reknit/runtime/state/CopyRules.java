@@ -46,7 +46,7 @@ public final class CopyRules {
 
     /** Returns whether every value of a declared type is {@linkplain #isStable stable}. */
     public static boolean isValueType(Class<?> type) {
-        return isLast(type) && STABLE.get(type);
+        return isFinalOrEnum(type) && STABLE.get(type);
     }
 
     /**
@@ -71,10 +71,10 @@ public final class CopyRules {
     }
 
     /**
-     * Returns whether instances of a type are shared instead of copied. This is true for enums, lambdas, types that the
-     * type rules classify as shared, and classes that have only final fields of such types.
+     * Returns whether instances of a type need no copy, so that a snapshot just refers to them. This is true for enums,
+     * lambdas, types that the type rules classify as shared, and classes that have only final fields of such types.
      */
-    private static boolean isShared(Class<?> type, Set<Class<?>> above) {
+    private static boolean isShared(Class<?> type, Set<Class<?>> visited) {
         if (type.isArray()) {
             return false;
         }
@@ -85,17 +85,17 @@ public final class CopyRules {
         if (rule != null) {
             return rule.kind() == Kind.SHARED || (rule.kind() == Kind.UNKNOWN && type == Object.class);
         }
-        return !type.isInterface() && above.add(type) && hasValuesOnly(type, above);
+        return !type.isInterface() && visited.add(type) && hasValuesOnly(type, visited);
     }
 
-    private static boolean hasValuesOnly(Class<?> type, Set<Class<?>> above) {
+    private static boolean hasValuesOnly(Class<?> type, Set<Class<?>> visited) {
         try {
             for (Class<?> each = type; each != Object.class && each != Record.class; each = each.getSuperclass()) {
                 if (TypeRules.isJdk(each)) {
                     return CapturableTypes.holdsNothing(each.getName());
                 }
                 for (Field field : each.getDeclaredFields()) {
-                    if (FollowedFields.isStateOf(type, field) && !isValue(field, above)) {
+                    if (FollowedFields.isStateOf(type, field) && !isValue(field, visited)) {
                         return false;
                     }
                 }
@@ -106,13 +106,14 @@ public final class CopyRules {
         }
     }
 
-    private static boolean isValue(Field field, Set<Class<?>> above) {
+    private static boolean isValue(Field field, Set<Class<?>> visited) {
         Class<?> of = field.getType();
-        return Modifier.isFinal(field.getModifiers()) && (of.isPrimitive() || (isLast(of) && isShared(of, above)));
+        return Modifier.isFinal(field.getModifiers())
+                && (of.isPrimitive() || (isFinalOrEnum(of) && isShared(of, visited)));
     }
 
     /** Returns whether a declared type determines how its instances are treated: it is final, or an enum. */
-    private static boolean isLast(Class<?> type) {
+    private static boolean isFinalOrEnum(Class<?> type) {
         return Modifier.isFinal(type.getModifiers()) || Enum.class.isAssignableFrom(type);
     }
 }

@@ -23,6 +23,7 @@ abstract class CopyingScope extends Scope {
     /** Set while the scope makes the copies that precede the call. */
     boolean opening;
 
+    /** The objects that this scope has copied, by identity; null if there are none. */
     @Nullable
     Set<Object> copied;
 
@@ -44,19 +45,20 @@ abstract class CopyingScope extends Scope {
     /** Makes the copies that precede the call. */
     void copyRoots(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         if (self instanceof Tracked tracked) {
-            tracked.reknit$reach(log);
+            tracked.reknit$reach(log); // Copies the untracked objects in its fields.
         }
         if (self != null && CopyRules.isCopied(self)) {
-            Capture capture = capture(plan);
+            Capture capture = newCapture(plan);
             capture.root(self);
-            finish(capture);
+            runAndLog(capture);
         }
         for (int i = 0; arguments != null && i < arguments.length; i++) {
             Object argument = arguments[i];
-            if (argument != null && (plan.arguments() ? CopyRules.isCopied(argument) : isCopiedAround(argument))) {
-                Capture capture = capture(plan);
+            if (argument != null
+                    && (plan.arguments() ? CopyRules.isCopied(argument) : isCopiedByAnyEnclosing(argument))) {
+                Capture capture = newCapture(plan);
                 capture.root(argument, plan.parameter(i));
-                finish(capture);
+                runAndLog(capture);
             }
         }
     }
@@ -65,7 +67,7 @@ abstract class CopyingScope extends Scope {
      * Copies the untracked state in the arguments of an atomic call. The call has locked its woven arguments, and
      * thereby the parts of the durable arguments, so all this state can be rolled back.
      */
-    void copyLocked(@Nullable Object self, @Nullable Object[] arguments) {
+    void copyAtomicArguments(@Nullable Object self, @Nullable Object[] arguments) {
         copyPartsOf(self, arguments);
         for (Object each : arguments) {
             if (each instanceof Tracked && CopyRules.isCopied(each)) {
@@ -99,10 +101,13 @@ abstract class CopyingScope extends Scope {
         }
     }
 
-    /** The parts within a collection are left to the barriers, since the call may use few of them. */
+    /**
+     * Copies an argument that is a part of a durable object which this call has not locked. The elements of a
+     * collection are copied only when they are used, since the call may use few of them.
+     */
     private void touchUnlocked(@Nullable Object argument) {
         if (PartOwners.isUsed()) {
-            log.touches().touchUnlocked(argument, false);
+            log.touches().touchUnlocked(argument, /* unwraps= */ false);
         }
     }
 
@@ -118,23 +123,23 @@ abstract class CopyingScope extends Scope {
     void copy(Object object) {
         Set<Object> known = copied;
         if (known != null && known.contains(object)) {
-            log.interim().metAgain(object);
+            log.interim().accessedAgain(object);
         } else if (opening ? !Libraries.isCopiedOnUse(object, listener()) : !(object instanceof Iterator)) {
             StateParts.usedUnderLock(object);
-            Capture capture = capture(Objects.requireNonNull(plan));
+            Capture capture = newCapture(Objects.requireNonNull(plan));
             capture.reached(object, receiver());
-            finish(capture);
+            runAndLog(capture);
         }
     }
 
     /** Returns whether the enclosing scope has already copied every object in a snapshot. */
-    boolean hasOuter(GraphSnapshot snapshot) {
+    boolean enclosingScopeHasCopied(GraphSnapshot snapshot) {
         Set<Object> outer = log.scope(depth - 1).copied;
         return outer != null && snapshot.isWithin(outer);
     }
 
     /** Returns whether an enclosing scope has copied an object. */
-    boolean isCopiedAround(Object object) {
+    boolean isCopiedByAnyEnclosing(Object object) {
         for (int i = 0; i < depth; i++) {
             Set<Object> held = log.scope(i).copied;
             if (held != null && held.contains(object)) {
@@ -148,25 +153,25 @@ abstract class CopyingScope extends Scope {
         return copied != null && copied.contains(object);
     }
 
-    private Capture capture(CheckpointPlan plan) {
+    private Capture newCapture(CheckpointPlan plan) {
         Set<Object> known = copied;
         if (known == null) {
             known = Collections.newSetFromMap(new IdentityHashMap<>(4));
             copied = known;
         }
-        return new Capture(plan.layouts(), known, opening && depth == 0);
+        return new Capture(plan.layouts(), known, /* failsIfUncapturable= */ opening && depth == 0);
     }
 
-    private void finish(Capture capture) {
+    private void runAndLog(Capture capture) {
         GraphSnapshot snapshot = log.read(capture);
         capture.report(Objects.requireNonNull(plan).site(), receiver());
         if (!snapshot.isEmpty()) {
-            put(snapshot);
+            logSnapshot(snapshot);
         }
     }
 
-    private void put(GraphSnapshot snapshot) {
-        log.begin(1, 0);
+    private void logSnapshot(GraphSnapshot snapshot) {
+        log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(snapshot);
         log.end(SnapshotUndo.SNAPSHOT);
     }
@@ -177,20 +182,20 @@ abstract class CopyingScope extends Scope {
      * may have logged single changes before it was copied, so its snapshot is out of date. The collection requests a
      * new copy before its next change.
      */
-    void keep(List<GraphSnapshot> taken, Set<Object> known) {
+    void handOverRestored(List<GraphSnapshot> taken, Set<Object> known) {
         CopyingScope outer = log.scope(depth - 1);
         for (int i = taken.size() - 1; i >= 0; i--) {
             GraphSnapshot each = taken.get(i).withoutLogged();
             if (!each.isEmpty() && (outer.copied == null || !each.isWithin(outer.copied))) {
-                put(each);
+                logSnapshot(each);
             }
         }
         known.removeIf(TrackedCollection.class::isInstance);
-        outer.take(known);
+        outer.addCopied(known);
     }
 
     /** Merges the smaller set into the larger, so that a deep recursion does not copy the set at each level. */
-    void take(Set<Object> known) {
+    void addCopied(Set<Object> known) {
         Set<Object> own = copied;
         if (own == null || own.size() < known.size()) {
             copied = known;

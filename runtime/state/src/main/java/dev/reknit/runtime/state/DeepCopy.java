@@ -55,7 +55,7 @@ final class DeepCopy {
     private final Object root;
     private final @Nullable Map<String, @Nullable Object> rootFields;
     private final ToLongFunction<Object> numbers;
-    private final String application;
+    private final String rootSource;
     private final Map<Object, Node> nodes = new IdentityHashMap<>();
     private final Deque<Node> unread = new ArrayDeque<>();
     private final List<Object> durables = new ArrayList<>();
@@ -173,6 +173,7 @@ final class DeepCopy {
         }
 
         private static boolean isWoven(Class<?> type) {
+            // The weaver adds this constant to each class whose objects can be saved.
             return declares(type, "reknit$state");
         }
 
@@ -213,7 +214,7 @@ final class DeepCopy {
         this.numbers = numbers;
         this.rootFields = rootFields;
         Class<?> type = GeneratedClasses.bean(root.getClass());
-        application = type.isArray() || TypeRules.isJdk(type) ? "" : LAYOUTS.get(type).source;
+        rootSource = type.isArray() || TypeRules.isJdk(type) ? "" : LAYOUTS.get(type).source;
         top = node(root);
         while (!unread.isEmpty()) {
             read(unread.remove());
@@ -313,7 +314,7 @@ final class DeepCopy {
     }
 
     private Node entry(Node entry, @Nullable Object key, @Nullable Object value) {
-        entry.fields.add(new Member("key", true, node(key)));
+        entry.fields.add(new Member("key", /* isFinal= */ true, node(key)));
         entry.fields.add(new Member("value", true, node(value)));
         return entry;
     }
@@ -341,7 +342,7 @@ final class DeepCopy {
         Layout layout = LAYOUTS.get(type);
         boolean isForeign = isForeign(type);
         boolean hasContents = (object != root || rootFields == null) && readCollection(node, object);
-        if (hasContents && isForeign) {
+        if (hasContents && isForeign) { // A library's collection is compared by its elements only.
             return;
         }
         node.value = type.getName();
@@ -381,7 +382,7 @@ final class DeepCopy {
     /** Returns whether a class is not woven, and comes from another jar or folder than the root. */
     private boolean isForeign(Class<?> type) {
         Layout layout = LAYOUTS.get(type);
-        return !layout.isWoven && !layout.source.equals(application);
+        return !layout.isWoven && !layout.source.equals(rootSource);
     }
 
     /**
@@ -395,6 +396,7 @@ final class DeepCopy {
                 || (value != null && numbers.applyAsLong(value) != 0);
     }
 
+    /** Returns whether a field differs from its default value, which a new array of its type supplies. */
     private static boolean isSet(Field field, Object holder) throws IllegalAccessException {
         Object value = field.get(holder);
         return field.getType().isPrimitive()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Digest {
-    private static final long SOMETHING = 1;
+    private static final long NOT_NULL = 1;
 
     private Digest() {}
 
@@ -25,7 +25,7 @@ public final class Digest {
         } else if (value instanceof Enum<?> constant) {
             return constant.name().hashCode();
         }
-        return isValue(value) ? value.hashCode() : SOMETHING;
+        return isValue(value) ? value.hashCode() : NOT_NULL;
     }
 
     /** Returns whether an object is hashed by value. */
@@ -35,7 +35,7 @@ public final class Digest {
 
     /** Returns the hash for the object that holds a field: its name if it is an enum constant, otherwise a constant. */
     static long ofHolder(@Nullable Object holder) {
-        return holder instanceof Enum<?> constant ? constant.name().hashCode() : SOMETHING;
+        return holder instanceof Enum<?> constant ? constant.name().hashCode() : NOT_NULL;
     }
 
     /**

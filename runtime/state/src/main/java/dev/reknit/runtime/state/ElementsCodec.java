@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     private final Function<T, @Nullable Object[]> get;
     private final BiConsumer<T, @Nullable Object[]> set;
-    private final Asks asks;
+    private final Asks dependency;
 
     /** How a container depends on its elements, or on other objects. */
     enum Asks {
@@ -33,10 +33,10 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         SOURCE
     }
 
-    private ElementsCodec(Function<T, @Nullable Object[]> get, BiConsumer<T, @Nullable Object[]> set, Asks asks) {
+    private ElementsCodec(Function<T, @Nullable Object[]> get, BiConsumer<T, @Nullable Object[]> set, Asks dependency) {
         this.get = get;
         this.set = set;
-        this.asks = asks;
+        this.dependency = dependency;
     }
 
     /** Returns a codec for a fixed number of slots. */
@@ -65,8 +65,8 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     /**
      * Returns a codec that refills a collection one element at a time, so that one failure does not lose the others.
      */
-    static ElementsCodec<Collection<@Nullable Object>> collection(Asks asks) {
-        return new ElementsCodec<>(Collection::toArray, ElementsCodec::refill, asks);
+    static ElementsCodec<Collection<@Nullable Object>> collection(Asks dependency) {
+        return new ElementsCodec<>(Collection::toArray, ElementsCodec::refill, dependency);
     }
 
     /** Returns a codec for a view of another collection, or an immutable collection. */
@@ -101,17 +101,18 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         set.accept(object, saved);
     }
 
+    /** Returns whether the container still has the saved elements. A refilled hash table may have another order. */
     @Override
-    boolean holds(T object, @Nullable Object[] saved, boolean written) {
+    boolean holds(T object, @Nullable Object[] saved, boolean wasRestored) {
         @Nullable Object[] now = get.apply(object);
         if (now.length != saved.length) {
             return false;
         }
-        return switch (asks) {
+        return switch (dependency) {
             case NOTHING, ORDER -> sameSequence(now, saved);
             case SOURCE -> sameSequence(now, saved) || (!(object instanceof List) && sameElements(now, saved));
             case HASH ->
-                (sameSequence(now, saved) || (written && sameElements(now, saved)))
+                (sameSequence(now, saved) || (wasRestored && sameElements(now, saved)))
                         && Refill.allFound(saved, ((Collection<?>) object)::contains);
         };
     }
@@ -136,8 +137,8 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     }
 
     @Override
-    boolean settle(T object) {
-        if (asks != Asks.HASH) {
+    boolean rehashIfNeeded(T object) {
+        if (dependency != Asks.HASH) {
             return false;
         }
         @Nullable Object[] now = get.apply(object);
@@ -156,7 +157,7 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
     }
 
     @Override
-    boolean asksOthers() {
-        return asks != Asks.NOTHING;
+    boolean dependsOnOthers() {
+        return dependency != Asks.NOTHING;
     }
 }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of an {@link UndoLog}, the newest on top.
  *
- * <p>An entry consists of references, numbers, and an {@link Undo} that interprets them:
+ * <p>An entry consists of references, numbers (any {@code long} values, not the ids of parts), and an {@link Undo} that
+ * interprets them:
  *
  * <pre>{@code
  * log.begin(2, 1);          // reserves space; the only step that can run out of memory
@@ -18,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * list.superRemove(index);
  * }</pre>
  *
- * <p>Belongs to one thread. The memory is kept for the next call, up to {@value #KEPT} references and as many numbers.
+ * <p>Belongs to one thread. The memory is kept for the next call, up to {@value #MAX_RETAINED} references and as many
+ * numbers.
  */
 abstract class EntryStack {
-    private static final int FIRST = 64;
-    private static final int KEPT = 1 << 14;
+    private static final int INITIAL_CAPACITY = 64;
+    private static final int MAX_RETAINED = 1 << 14;
 
     /** Up to this many references, entries are cleared one by one. */
     private static final int FEW = 32;
@@ -38,7 +40,7 @@ abstract class EntryStack {
         }
 
         @Override
-        boolean isNeedless(UndoLog log, LogScope ending) {
+        boolean isRedundant(UndoLog log, LogScope ending) {
             return true;
         }
     };
@@ -84,7 +86,7 @@ abstract class EntryStack {
     }
 
     private static int grown(int length, int least) {
-        return Math.max(Math.max(FIRST, least), length + (length >> 1));
+        return Math.max(Math.max(INITIAL_CAPACITY, least), length + (length >> 1));
     }
 
     /** Adds a reference to the current entry. */
@@ -97,10 +99,10 @@ abstract class EntryStack {
         numbers[numberCount++] = number;
     }
 
-    /** Ends the entry. */
-    public final void end(Undo how) {
-        if (references[referenceCount] != how) {
-            references[referenceCount] = how;
+    /** Ends the entry. Its last reference is the {@link Undo}; its last number packs its start in both arrays. */
+    public final void end(Undo undo) {
+        if (references[referenceCount] != undo) { // Often still there; see clearAllButUndos.
+            references[referenceCount] = undo;
         }
         referenceCount++;
         numbers[numberCount++] = (long) referencesDone << 32 | numbersDone;
@@ -130,7 +132,7 @@ abstract class EntryStack {
     }
 
     /** Reads the {@link Undo} with which the entry was ended. */
-    final Undo takeHow() {
+    final Undo takeUndo() {
         return (Undo) Objects.requireNonNull(takeReference());
     }
 
@@ -159,7 +161,7 @@ abstract class EntryStack {
     /** Removes all entries. */
     final void clear() {
         int kept = referencesDone <= FEW ? referencesDone : 0;
-        clearAllButKinds(kept);
+        clearAllButUndos(kept);
         int used = Math.max(referenceCount, referencesDone);
         if (used > kept) {
             Arrays.fill(references, kept, used, null);
@@ -168,10 +170,10 @@ abstract class EntryStack {
         referencesDone = 0;
         numberCount = 0;
         numbersDone = 0;
-        if (references.length > KEPT) {
+        if (references.length > MAX_RETAINED) {
             references = new @Nullable Object[0];
         }
-        if (numbers.length > KEPT) {
+        if (numbers.length > MAX_RETAINED) {
             numbers = new long[0];
         }
     }
@@ -181,7 +183,7 @@ abstract class EntryStack {
      * of entries at the same positions, and then need not store those references again. This matters because with G1,
      * storing a reference in an old array costs a fence.
      */
-    private void clearAllButKinds(int toReferences) {
+    private void clearAllButUndos(int toReferences) {
         int endOfNumbers = numbersDone;
         for (int end = toReferences; end > 0; ) {
             long start = numbers[endOfNumbers - 1];
@@ -195,7 +197,7 @@ abstract class EntryStack {
 
     // ---- queries
 
-    /** Returns the position at which the next entry begins. */
+    /** Returns the position at which the next entry begins. It is unrelated to the mark of a part. */
     public final int mark() {
         return referencesDone;
     }

@@ -17,9 +17,7 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
 
     private final Slot[] slots;
 
-    /**
-     * Whether the class has any field whose changes are reported, that is, a field that is neither final nor volatile.
-     */
+    /** Whether {@link #reportReplaced} has any field to report: one that is not final, volatile or transient. */
     private final boolean anyReported;
 
     /** One field; without a setter if it is final. */
@@ -29,14 +27,14 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
             boolean isVolatile,
             MethodHandle getter,
             @Nullable MethodHandle setter) {
-        static Slot of(MethodHandles.Lookup inside, Field field) throws IllegalAccessException {
-            boolean fixed = Modifier.isFinal(field.getModifiers());
+        static Slot of(MethodHandles.Lookup lookup, Field field) throws IllegalAccessException {
+            boolean isFinal = Modifier.isFinal(field.getModifiers());
             return new Slot(
                     field.getName(),
                     field.getType().isPrimitive(),
                     Modifier.isVolatile(field.getModifiers()),
-                    inside.unreflectGetter(field).asType(GETTER),
-                    fixed ? null : inside.unreflectSetter(field).asType(SETTER));
+                    lookup.unreflectGetter(field).asType(GETTER),
+                    isFinal ? null : lookup.unreflectSetter(field).asType(SETTER));
         }
 
         boolean differ(@Nullable Object now, @Nullable Object saved) {
@@ -63,13 +61,13 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
     /**
      * A codec for some fields of a class.
      *
-     * @param inside a lookup with private access to the class
+     * @param lookup a lookup with private access to the class
      */
-    static FieldsCodec of(MethodHandles.Lookup inside, List<Field> fields, boolean isTransient)
+    static FieldsCodec of(MethodHandles.Lookup lookup, List<Field> fields, boolean isTransient)
             throws IllegalAccessException {
         Slot[] slots = new Slot[fields.size()];
         for (int i = 0; i < slots.length; i++) {
-            slots[i] = Slot.of(inside, fields.get(i));
+            slots[i] = Slot.of(lookup, fields.get(i));
         }
         return new FieldsCodec(slots, isTransient);
     }
@@ -91,8 +89,9 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         return values;
     }
 
+    /** Returns whether all non-final fields still have their saved values. */
     @Override
-    boolean holds(Object object, @Nullable Object[] saved, boolean written) throws Throwable {
+    boolean holds(Object object, @Nullable Object[] saved, boolean wasRestored) throws Throwable {
         for (int i = 0; i < slots.length; i++) {
             if (slots[i].setter() != null) {
                 Object now = (Object) slots[i].getter().invokeExact(object);
@@ -104,6 +103,7 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         return true;
     }
 
+    /** Reports the changed fields, for the hash that compares a replayed call with the original. */
     @Override
     void reportReplaced(Object object, @Nullable Object[] saved, WrittenValues to) throws Throwable {
         if (!anyReported || !to.followsFields(object)) {

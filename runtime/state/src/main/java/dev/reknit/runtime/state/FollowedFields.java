@@ -25,6 +25,7 @@ final class FollowedFields {
         return !field.getType().isPrimitive() && !isValue(field.getType());
     }
 
+    /** Returns whether a type needs no copy: it is immutable, or never state, like a lock or a logger. */
     static boolean isValue(Class<?> type) {
         return type.isEnum() || CapturableTypes.verdict(type.getName()).kind() == CapturableTypes.Kind.SHARED;
     }

@@ -43,7 +43,7 @@ final class ForeignChanges {
             @Override
             public void changed(Object object) {
                 if (Keeper.isForeign(object, log)) {
-                    reports.add(() -> report((Marked) object));
+                    reports.add(() -> reportIfWatched((Marked) object));
                     keepers.add(Keeper.of(object));
                 }
             }
@@ -51,30 +51,31 @@ final class ForeignChanges {
             @Override
             public void changed(Object collection, @Nullable Object key) {
                 if (Keeper.isForeign(collection, log)) {
-                    reports.add(() -> report((Marked) collection, key));
+                    reports.add(() -> reportIfWatched((Marked) collection, key));
                     keepers.add(Keeper.of(collection));
                 }
             }
         });
         for (Keeper each : keepers) {
             if (each != null) {
-                log.afterwards(each::takenBack);
+                log.afterwards(each::takenBack); // Reports the rollback once the outermost scope has ended.
             }
         }
         return reports;
     }
 
+    /** The watched flag is the sign bit of the mark. If it is clear, the keeper needs no further notification. */
     private static boolean isWatched(Object object) {
         return object instanceof Marked marked && marked.reknit$mark() < 0;
     }
 
-    private static void report(Marked object) {
+    private static void reportIfWatched(Marked object) {
         if (object.reknit$mark() < 0) {
             Keeper.written(object);
         }
     }
 
-    private static void report(Marked collection, @Nullable Object key) {
+    private static void reportIfWatched(Marked collection, @Nullable Object key) {
         if (collection.reknit$mark() < 0) {
             Keeper.written(collection, key);
         }

@@ -63,7 +63,7 @@ final class GraphSnapshot extends Several {
     private final List<Saved<?, ?>> independent = new ArrayList<>();
 
     /** The contents that depend on other objects, in reverse order of discovery. */
-    private final List<Saved<?, ?>> asking = new ArrayList<>();
+    private final List<Saved<?, ?>> dependent = new ArrayList<>();
 
     private final List<Unsaved> unsaved;
     private final int objects;
@@ -72,38 +72,39 @@ final class GraphSnapshot extends Several {
         this.unsaved = unsaved;
         this.objects = objects;
         for (Saved<?, ?> each : inOrderOfDiscovery) {
-            (each.asksOthers() ? asking : independent).add(each);
+            (each.dependsOnOthers() ? dependent : independent).add(each);
         }
-        Collections.reverse(asking);
+        Collections.reverse(dependent);
     }
 
     /** Enumerates the objects whose contents were saved. */
     @Override
     public void forEach(Consumer<Object> to) {
         independent.forEach(each -> to.accept(each.object()));
-        asking.forEach(each -> to.accept(each.object()));
+        dependent.forEach(each -> to.accept(each.object()));
     }
 
+    /** Compares outside of any scope, because a comparison may run application code. */
     @Override
     public void forEachChanged(Consumer<Object> to) {
-        UndoLog.apart(() -> Stream.concat(independent.stream(), asking.stream())
-                .filter(each -> !each.holds())
+        UndoLog.apart(() -> Stream.concat(independent.stream(), dependent.stream())
+                .filter(each -> !each.isUnchanged())
                 .forEach(each -> to.accept(each.object())));
     }
 
     /**
-     * Reports the followed objects that have changed, the new values of their fields, and the additions to collections.
-     * Runs no application code.
+     * Reports changed objects, the new values of their fields, and additions to collections, for the hash that checks a
+     * replay. Runs no application code.
      */
     void reportChanged(WrittenValues to) {
         for (Saved<?, ?> each : independent) {
-            if (to.followsCopied(each.object()) && !each.holds()) {
+            if (to.followsCopied(each.object()) && !each.isUnchanged()) {
                 to.changed(each.object());
             }
             each.reportReplaced(to);
             Additions.report(each, to);
         }
-        for (Saved<?, ?> each : asking) {
+        for (Saved<?, ?> each : dependent) {
             Additions.report(each, to);
         }
     }
@@ -129,7 +130,7 @@ final class GraphSnapshot extends Several {
      */
     GraphSnapshot withoutLogged() {
         List<Saved<?, ?>> others = new ArrayList<>(independent);
-        others.addAll(asking);
+        others.addAll(dependent);
         Collections.reverse(others.subList(independent.size(), others.size()));
         boolean any = others.removeIf(each -> each.object() instanceof TrackedCollection);
         for (int i = 0; i < others.size(); i++) {
@@ -145,7 +146,7 @@ final class GraphSnapshot extends Several {
     /** Returns whether the set contains every object of this snapshot. */
     boolean isWithin(Set<Object> objects) {
         return isWithin(objects, independent)
-                && isWithin(objects, asking)
+                && isWithin(objects, dependent)
                 && unsaved.stream().allMatch(each -> objects.contains(each.object()));
     }
 
@@ -163,8 +164,8 @@ final class GraphSnapshot extends Several {
         Set<Saved<?, ?>> before = Set.of();
         for (int pass = 0; pass < MAX_PASSES; pass++) {
             Set<Saved<?, ?>> written = new HashSet<>();
-            repair(independent, written);
-            repair(asking, written);
+            restoreChanged(independent, written);
+            restoreChanged(dependent, written);
             if (written.isEmpty()) {
                 return List.of();
             }
@@ -172,19 +173,19 @@ final class GraphSnapshot extends Several {
                 break;
             }
             before = written;
-            Collections.reverse(asking);
+            Collections.reverse(dependent);
         }
         // Restore the independent objects once more, since the last pass may have changed them by calling overridden
         // mutators.
-        repair(independent, new HashSet<>());
+        restoreChanged(independent, new HashSet<>());
         return failures();
     }
 
     /** Rehashes the tables whose keys another snapshot restored later. Returns whether any table needed that. */
-    boolean settle() {
+    boolean rehashIfNeeded() {
         boolean any = false;
-        for (Saved<?, ?> each : asking) {
-            any |= each.settle();
+        for (Saved<?, ?> each : dependent) {
+            any |= each.rehashIfNeeded();
         }
         return any;
     }
@@ -192,21 +193,25 @@ final class GraphSnapshot extends Several {
     /**
      * Returns a snapshot of the objects whose contents depend on other objects, excluding the objects in the given set.
      */
-    GraphSnapshot tablesBut(Set<Object> others) {
+    GraphSnapshot dependentExcept(Set<Object> others) {
         return new GraphSnapshot(
-                asking.stream().filter(each -> !others.contains(each.object())).toList(), List.of(), 0);
+                dependent.stream()
+                        .filter(each -> !others.contains(each.object()))
+                        .toList(),
+                List.of(),
+                0);
     }
 
     /** Returns the restore failures of the objects whose contents do not depend on other objects. */
-    List<RestoreFailure> independentDamages() {
+    List<RestoreFailure> independentFailures() {
         return new GraphSnapshot(independent, List.of(), 0).failures();
     }
 
     private List<RestoreFailure> failures() {
         List<RestoreFailure> failures = new ArrayList<>();
-        for (List<Saved<?, ?>> each : List.of(independent, asking)) {
+        for (List<Saved<?, ?>> each : List.of(independent, dependent)) {
             for (Saved<?, ?> saved : each) {
-                if (!saved.holds()) {
+                if (!saved.isUnchanged()) {
                     failures.add(RestoreFailure.of(saved.place(), saved.failure()));
                 }
             }
@@ -214,9 +219,9 @@ final class GraphSnapshot extends Several {
         return failures;
     }
 
-    private static void repair(List<Saved<?, ?>> all, Set<Saved<?, ?>> written) {
+    private static void restoreChanged(List<Saved<?, ?>> all, Set<Saved<?, ?>> written) {
         for (Saved<?, ?> each : all) {
-            if (!each.holds()) {
+            if (!each.isUnchanged()) {
                 each.write();
                 written.add(each);
             }

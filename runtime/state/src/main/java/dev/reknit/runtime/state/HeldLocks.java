@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * ends. So no other thread and no checkpoint sees a change that may still be rolled back.
  *
  * <p>All transactions lock the objects that are known at the start in the same order, which prevents deadlocks among
- * those objects. Other objects are locked on first use.
+ * those objects. Other objects are locked on first use. A <i>shared</i> object is one that several processes use; its
+ * {@link Residence} locks it against the others.
  *
  * <p>Not thread-safe.
  *
@@ -51,7 +52,7 @@ public abstract class HeldLocks {
     private final List<InstanceLock> locks = new ArrayList<>(4);
     private final Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
     /** The number of locks whose keepers are in the set. */
-    private int gathered;
+    private int indexedLocks;
 
     /**
      * Keeps the locked objects reachable. A lock does not refer to its object, and a durable object that was garbage
@@ -82,7 +83,10 @@ public abstract class HeldLocks {
     /** Called before the rollback, when the outermost call has failed or its result was rejected. Must not throw. */
     protected abstract void takeBack();
 
-    /** Called when a nested call has changed an object that {@linkplain CommitListener#joinsTransactions joins}. */
+    /**
+     * Called when a nested call has changed an object that {@linkplain CommitListener#joinsTransactions joins} database
+     * transactions.
+     */
     @Internal
     protected void joinedCallChanged() {}
 
@@ -127,7 +131,7 @@ public abstract class HeldLocks {
     }
 
     /** Throws if calls are currently rejected. */
-    final void admit(Site site) {
+    final void throwIfCallsRefused(Site site) {
         if (refusal != null) {
             throw new RefusedCallException(site + " is refused: " + refusal);
         }
@@ -156,7 +160,9 @@ public abstract class HeldLocks {
     /** Returns whether this is the transaction of this thread, and no call is running within its outermost scope. */
     @Internal
     public final boolean isBetweenCalls() {
-        return current() == this && UndoLog.ofThread().depth() > 0 && ScopeSavepoint.areAllFrom(UndoLog.ofThread(), 1);
+        return current() == this
+                && UndoLog.ofThread().depth() > 0
+                && ScopeSavepoint.areAllSavepointsFrom(UndoLog.ofThread(), 1);
     }
 
     private @Nullable UndoLog activeLog() {
@@ -178,7 +184,7 @@ public abstract class HeldLocks {
     }
 
     /** Sets how long a call may wait for a lock, unless an enclosing call has already set that timeout. */
-    final void limit(long nanos) {
+    final void setLockTimeoutIfAbsent(long nanos) {
         if (!hasLimit) {
             limitNanos = nanos;
             hasLimit = true;
@@ -196,7 +202,7 @@ public abstract class HeldLocks {
      * @throws dev.reknit.LockTimeoutException if an object was not released in time
      */
     final void enter(@Nullable Object self, @Nullable Object @Nullable [] arguments, Site site) {
-        admit(site);
+        throwIfCallsRefused(site);
         List<Object> objects = new ArrayList<>(4);
         if (self != null && (InstanceLock.isDurable(self) || HAS_STATE.get(self.getClass()))) {
             objects.add(self);
@@ -224,7 +230,7 @@ public abstract class HeldLocks {
         }
     }
 
-    /** Reserves the shared objects that follow each other from an index on. Returns how many objects that covers. */
+    /** Excludes other processes from consecutive shared objects at once. Returns how many objects are dealt with. */
     private int reserve(List<Object> objects, int from) {
         if (InstanceLock.of(objects.get(from)).residence() == null) {
             return 1;
@@ -335,18 +341,18 @@ public abstract class HeldLocks {
             try {
                 locks.add(lock);
             } catch (OutOfMemoryError exhausted) {
-                lock.leave(0);
+                lock.leave(/* heldBefore= */ 0);
                 throw exhausted;
             }
         }
-        lock.leave(Math.max(heldBefore, 1));
+        lock.leave(Math.max(heldBefore, 1)); // One hold remains, for the transaction.
     }
 
     /** Returns whether this transaction holds the lock of a keeper's object. */
     final boolean holds(Keeper keeper) {
         if (locks.size() > FEW) {
-            while (gathered < locks.size()) {
-                keepers.add(locks.get(gathered++).keeper());
+            while (indexedLocks < locks.size()) {
+                keepers.add(locks.get(indexedLocks++).keeper());
             }
             return keepers.contains(keeper);
         }
@@ -383,10 +389,10 @@ public abstract class HeldLocks {
             if (residence != null && residence.followsSavepoints()) {
                 InstanceLock lock = locks.remove(i);
                 lock.leaving(Answer.SAFE, null);
-                lock.leave(0);
+                lock.leave(/* heldBefore= */ 0);
                 residence.leaveRolledBack();
                 keepers.clear();
-                gathered = 0;
+                indexedLocks = 0;
             }
         }
     }
@@ -395,7 +401,7 @@ public abstract class HeldLocks {
     final void release() {
         for (int i = locks.size() - 1; i >= 0; i--) {
             locks.get(i).leaving(Answer.SAFE, null);
-            locks.get(i).leave(0);
+            locks.get(i).leave(/* heldBefore= */ 0);
         }
         locks.clear();
         Reference.reachabilityFence(retained);

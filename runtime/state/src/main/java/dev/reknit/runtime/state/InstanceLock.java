@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A synchronized method takes its object's monitor before this lock. So a caller that already holds the monitor
  * never blocks a call that is half done.
  *
+ * <p>The lock's <i>owner</i> is a thread. Its <i>holder</i> is that thread's transaction, if the transaction keeps the
+ * lock until it ends.
+ *
+ * <p>The lock also carries what calls need to know about the object: the {@link CommitListener} of a durable object,
+ * the reason why it rejects changes, and its {@link Residence}, which extends the lock to other processes.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class InstanceLock extends ReentrantLock {
@@ -43,7 +49,7 @@ public final class InstanceLock extends ReentrantLock {
     private static final AtomicReferenceFieldUpdater<InstanceLock, @Nullable HeldLocks> HOLDER =
             AtomicReferenceFieldUpdater.newUpdater(InstanceLock.class, HeldLocks.class, "holder");
 
-    /** How often a waiting thread checks whether the holder has changed. */
+    /** How often a waiting thread checks for a deadlock, and whether another transaction holds the lock. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
@@ -52,7 +58,7 @@ public final class InstanceLock extends ReentrantLock {
      */
     private transient @Nullable CommitListener changes;
 
-    /** Counts the calls that have acquired this lock, for an {@link UnlockedUse}. Written with the lock held. */
+    /** Counts acquisitions, so that an {@link UnlockedUse} notices overlapping calls. Written with the lock held. */
     private volatile int calls;
 
     /** The reason why changes are rejected; null if the object may be changed. */
@@ -77,7 +83,7 @@ public final class InstanceLock extends ReentrantLock {
         return residence;
     }
 
-    /** Sets the residence, through which each call first brings the object to this process. */
+    /** Sets the residence, through which each call excludes other processes and loads their changes. */
     public void residence(Residence own) {
         residence = own;
     }
@@ -115,7 +121,7 @@ public final class InstanceLock extends ReentrantLock {
             refusal = null;
             return;
         }
-        if (!await(true)) {
+        if (!await(/* breaksDeadlock= */ true)) {
             throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
                     + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
         }
@@ -176,14 +182,14 @@ public final class InstanceLock extends ReentrantLock {
     void committed(@Nullable Object self, UndoLog log, int depth, int from) {
         CommitListener listener = changes;
         if (listener == null || log.mark() == from || log.unit() != null) {
-            return; // A transaction collects all its changes once, when it ends.
+            return; // Not durable, nothing logged, or in a transaction, which collects its changes when it ends.
         }
         for (int i = 0; i < depth; i++) {
             if (log.scope(i).isOn(this)) {
                 return;
             }
         }
-        listener.committed(log, from, depth == 0);
+        listener.committed(log, from, /* settled= */ depth == 0);
         if (depth > 0) {
             noteFor(self, listener, log);
         }
@@ -202,10 +208,11 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
+    /** Notifies the residence, if there is one, of a result that the caller may use after the lock is released. */
     void returnedToResidence(@Nullable Object result) {
-        Residence shared = residence();
-        if (shared != null && result != null) {
-            shared.returned(result);
+        Residence ownResidence = residence();
+        if (ownResidence != null && result != null) {
+            ownResidence.returned(result);
         }
     }
 
@@ -221,6 +228,11 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
+    /**
+     * Arranges to notify the listener of the fate of a nested call that has succeeded: {@code takenBack} if an
+     * enclosing scope rolls it back, and {@code settled} once all scopes have ended. If memory or stack runs out here,
+     * a rollback could go unnoticed, so one is reported at once.
+     */
     private static void noteFor(@Nullable Object self, CommitListener listener, UndoLog log) {
         try {
             log.afterwards(() -> {
@@ -309,12 +321,13 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
+    /** Locks an object that several processes share, through its residence. Only a transaction passes a timeout. */
     private void enterMovable(Residence movable, Object object, Site site) {
         HeldLocks unit = HeldLocks.current();
         try {
             movable.enter(unit == null ? -1 : unit.limitNanos(), () -> take(object, site));
         } catch (Throwable failure) {
-            leave(0);
+            leave(/* heldBefore= */ 0);
             throw failure;
         }
     }
@@ -338,13 +351,14 @@ public final class InstanceLock extends ReentrantLock {
         countCall();
     }
 
+    /** Counts an outermost acquisition. The count is needed only once some state has an unwoven part. */
     void countCall() {
         if (PartOwners.isUsed() && getHoldCount() == 1) {
             calls = calls() + 1;
         }
     }
 
-    /** Returns whether the thread that holds this lock is blocked, waiting or sleeping. */
+    /** Returns whether the owner thread, in a transaction or not, is blocked, waiting or sleeping. */
     @Internal
     public boolean isHolderWaiting() {
         Thread thread = getOwner();
@@ -374,7 +388,7 @@ public final class InstanceLock extends ReentrantLock {
      * @return false if the lock was not released in time
      */
     public boolean await() {
-        return await(false);
+        return await(/* breaksDeadlock= */ false);
     }
 
     /**
@@ -429,12 +443,12 @@ public final class InstanceLock extends ReentrantLock {
 
         /** Returns the nanoseconds that remain at the given time. */
         long left(long now) {
-            HeldLocks holds = lock.holder();
-            if (holds != unit) {
-                unit = holds;
+            HeldLocks currentHolder = lock.holder();
+            if (currentHolder != unit) {
+                unit = currentHolder;
                 since = now;
             }
-            return holds == null ? Long.MAX_VALUE : since + holds.limitNanos() - now;
+            return currentHolder == null ? Long.MAX_VALUE : since + currentHolder.limitNanos() - now;
         }
     }
 
@@ -470,8 +484,9 @@ public final class InstanceLock extends ReentrantLock {
         if (heldBefore == 0 && holder != null && isHeldByCurrentThread()) {
             holder(null);
         }
-        int kept = heldBefore == 0 && residence != null && residence.isRetained() ? 1 : heldBefore;
-        while (getHoldCount() > kept) {
+        // A residence may keep one hold beyond the call, until it has committed the changes.
+        int remainingHolds = heldBefore == 0 && residence != null && residence.isRetained() ? 1 : heldBefore;
+        while (getHoldCount() > remainingHolds) {
             unlock();
         }
     }

@@ -6,24 +6,25 @@ import java.util.Set;
 
 /**
  * Reports the changes of calls that are still running. Normally a {@link CommitListener} is notified when the outermost
- * call on its object ends. But before a nested {@linkplain UndoLog#beginRepeatable replayable} call runs, the journal
- * must contain everything that the enclosing calls have changed so far.
+ * call on its object ends. But before a nested {@linkplain UndoLog#beginRepeatable replayable} call runs (one that
+ * recovery runs again, "repeatable" in names), the journal must contain everything that the enclosing calls have
+ * changed so far.
  *
  * <p>From the first such call until the outermost scope ends, each log entry is reported once: before the next
  * replayable call, or before an ending scope drops it. An object that changes again after a replayable call must be
  * reported again, although the scope has already saved it. Fields get another entry, because the
- * {@linkplain UndoLog#renewEpoch epoch is renewed}; arrays and copied objects are recorded here.
+ * {@linkplain UndoLog#renewEpoch log forgets} which objects it has saved; arrays and copied objects are recorded here.
  */
 final class InterimChanges {
-    private static final int IDLE = -1;
+    private static final int INACTIVE = -1;
 
     private final UndoLog log;
 
-    /** The log position up to which entries were reported. */
-    private int reported = IDLE;
+    /** The log position up to which entries were reported; {@code INACTIVE} before the first replayable call. */
+    private int reportedUpTo = INACTIVE;
 
     private Set<Object> writtenAgain = Set.of();
-    private Set<Object> metAgain = Set.of();
+    private Set<Object> accessedAgain = Set.of();
 
     InterimChanges(UndoLog log) {
         this.log = log;
@@ -31,7 +32,7 @@ final class InterimChanges {
 
     /** Reports the changes so far. Called before the scope of a nested replayable call opens. */
     void beforeRepeatable() {
-        reported = Math.max(reported, 0);
+        reportedUpTo = Math.max(reportedUpTo, 0);
         report();
         log.renewEpoch();
     }
@@ -41,7 +42,7 @@ final class InterimChanges {
      * running now.
      */
     boolean isBetweenRepeatables() {
-        return reported != IDLE && !log.isInRepeatable() && log.redo() == null;
+        return reportedUpTo != INACTIVE && !log.isInRepeatable() && log.redo() == null;
     }
 
     /** Notes a write to an array of which the scope already has a copy. */
@@ -52,9 +53,9 @@ final class InterimChanges {
     }
 
     /** Notes an access to an object of which the scope already has a copy. */
-    void metAgain(Object copied) {
+    void accessedAgain(Object copied) {
         if (isBetweenRepeatables()) {
-            metAgain = with(metAgain, copied);
+            accessedAgain = with(accessedAgain, copied);
         }
     }
 
@@ -65,8 +66,8 @@ final class InterimChanges {
     }
 
     /** Called before a nested scope transfers its entries to the enclosing scope. */
-    void keeping(LogScope scope) {
-        if (!scope.isRepeatable() || reported < scope.start()) {
+    void beforeHandOver(LogScope scope) {
+        if (!scope.isRepeatable() || reportedUpTo < scope.start()) {
             report();
             return;
         }
@@ -79,7 +80,7 @@ final class InterimChanges {
 
     /** Called after a nested scope has transferred its entries, or rolled them back. */
     void ended(LogScope scope, boolean isCommitted) {
-        reported = isCommitted ? log.mark() : Math.min(reported, scope.start());
+        reportedUpTo = isCommitted ? log.mark() : Math.min(reportedUpTo, scope.start());
         log.arrays().forgetLast();
         if (scope.isRepeatable()) {
             log.renewEpoch();
@@ -87,18 +88,18 @@ final class InterimChanges {
     }
 
     private void report() {
-        if (reported == log.mark() && writtenAgain.isEmpty() && metAgain.isEmpty()) {
+        if (reportedUpTo == log.mark() && writtenAgain.isEmpty() && accessedAgain.isEmpty()) {
             return;
         }
-        Keeper.committed(log, reported);
+        Keeper.committed(log, reportedUpTo); // Covers the durable objects on which this thread has no scope.
         for (int i = 0; i < log.depth(); i++) {
             LogScope scope = log.scope(i);
             CommitListener listener = scope.listener();
             if (listener != null && scope.outermostOnItsObject() == scope) {
-                listener.changedSoFar(to -> report(Math.max(reported, scope.start()), to));
+                listener.changedSoFar(to -> report(Math.max(reportedUpTo, scope.start()), to));
             }
         }
-        reported = log.mark();
+        reportedUpTo = log.mark();
         forgetRepeated();
         log.arrays().forgetLast();
     }
@@ -106,18 +107,18 @@ final class InterimChanges {
     private void report(int from, ChangedObjects to) {
         log.changedSince(from, to);
         writtenAgain.forEach(to::changed);
-        metAgain.forEach(to::copied);
+        accessedAgain.forEach(to::copied);
     }
 
     private void forgetRepeated() {
         writtenAgain = Set.of();
-        metAgain = Set.of();
+        accessedAgain = Set.of();
     }
 
     /** Resets this instance. Called when the outermost scope has ended. */
     void clear() {
-        if (reported != IDLE) {
-            reported = IDLE;
+        if (reportedUpTo != INACTIVE) {
+            reportedUpTo = INACTIVE;
             forgetRepeated();
         }
     }

@@ -23,12 +23,14 @@ final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
         Walk walk = new Walk();
         walk.add(object);
         List<Saved<?, ?>> internals = new ArrayList<>();
-        for (Object next = walk.ahead.poll(); next != null; next = walk.ahead.poll()) {
+        for (Object next = walk.pending.poll(); next != null; next = walk.pending.poll()) {
             PartLayout layout = PartLayout.of(next);
             for (Codec<?, ?> each : layout.codecs()) {
-                Saved<?, ?> contents = each == this ? null : Touch.read(each, next, false);
+                // Nested library objects have this codec too. It is skipped, since this walk covers their internals.
+                Saved<?, ?> contents = each == this ? null : Touch.read(each, next, /* isPart= */ false);
                 if (contents != null) {
                     contents.references(walk);
+                    // A container, such as a view, needs no copy; only its elements do.
                     if (layout.role() != PartLayout.Role.CONTAINER) {
                         internals.add(contents);
                     }
@@ -38,26 +40,27 @@ final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
         return internals;
     }
 
+    /** Returns whether all copied objects are unchanged. */
     @Override
-    boolean holds(Object object, List<Saved<?, ?>> saved, boolean written) {
+    boolean holds(Object object, List<Saved<?, ?>> saved, boolean wasRestored) {
         return !Touch.differs(saved);
     }
 
     @Override
     void write(Object object, List<Saved<?, ?>> saved) {
-        saved.stream().filter(each -> !each.holds()).forEach(Saved::write);
+        saved.stream().filter(each -> !each.isUnchanged()).forEach(Saved::write);
     }
 
     private static final class Walk implements References {
         private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        private final Deque<Object> ahead = new ArrayDeque<>();
+        private final Deque<Object> pending = new ArrayDeque<>();
 
         void add(@Nullable Object object) {
             if (object != null
                     && !(object instanceof Marked)
                     && !PartLayout.of(object).codecs().isEmpty()
                     && seen.add(object)) {
-                ahead.add(object);
+                pending.add(object);
             }
         }
 

@@ -11,10 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codecs for the JDK's mutable classes, each with the names of its classes. They use public methods only, because the
- * JDK's modules are closed to reflection. A codec is created on first use, since together they link some 70 lambdas.
+ * The codecs for the JDK's mutable classes, each with the names of its classes. They use public methods only, because
+ * the JDK's modules are closed to reflection. A codec is created on first use, since together they link some 70
+ * lambdas. The {@link Reach} says whether a codec also applies to subtypes: to none, to those in the JDK, or to all.
  */
 enum JdkCodecs {
+    // The first two are for arrays, which are not looked up by name.
     OBJECTS(Reach.EXACT, ""),
     PRIMITIVES(Reach.EXACT, ""),
     LIST(Reach.EXACT, """

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * still refers to the object, so a former owner stays a {@linkplain Sharers sharer}. It keeps its number and is
  * notified of writes, until it has searched its state and {@linkplain #release released} the object.
  *
- * <p>A mark with a number is {@linkplain #bound bound} to the identity of its object. If reflection copies the mark to
- * another object, it decodes to no keeper's number there.
+ * <p>A <i>claim</i> is a keeper's id and an object's number, packed as in a mark. A keeper's <i>final state</i> is its
+ * state when it will not be saved again. A mark with a number is {@linkplain #bound bound} to the identity of its
+ * object. If reflection copies the mark to another object, it decodes to no keeper's number there.
  *
  * <p>A write races with setting the watched flag: a write that happens while the object is being read may go
  * unreported. Code that reads objects just after it has begun to watch them therefore reads them once more, later. Any
@@ -46,12 +47,13 @@ public abstract class Keeper {
     private static final long FLAGS = WATCHED | REPORTS_EXPOSURE | SHARED | IN_FINAL_STATE;
     private static final int FLAG_BITS = 4;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+    /** The highest keeper id, and the mask that makes an id from the counter {@code LAST}. */
     static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
 
     static final AtomicLong LAST = new AtomicLong();
 
     /** The highest number that any keeper has assigned. */
-    private static final AtomicLong HIGHEST = new AtomicLong();
+    private static final AtomicLong HIGHEST_NUMBER = new AtomicLong();
 
     private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Keeper> COLLECTED = new ReferenceQueue<>();
@@ -60,11 +62,11 @@ public abstract class Keeper {
      * The locks that guard updates of marks, so that clearing a flag cannot overwrite a new number. Striped by the
      * object's class.
      */
-    private static final Object[] LOCKS = new Object[64];
+    private static final Object[] MARK_LOCKS = new Object[64];
 
     static {
-        for (int i = 0; i < LOCKS.length; i++) {
-            LOCKS[i] = new Object();
+        for (int i = 0; i < MARK_LOCKS.length; i++) {
+            MARK_LOCKS[i] = new Object();
         }
     }
 
@@ -92,8 +94,9 @@ public abstract class Keeper {
      * Caches the id of one keeper that no longer exists, so that its objects can be claimed without a lookup; 0 if no
      * id is cached.
      */
-    private long gone;
+    private long goneKeeperId;
 
+    /** Whether this keeper has become a sharer of an object that has no mark, such as an array. */
     private volatile boolean sharesUnmarked;
 
     /** Creates a keeper that tracks no objects. */
@@ -116,14 +119,14 @@ public abstract class Keeper {
 
     /** Returns whether this keeper owns an object. */
     public final boolean keeps(Marked object) {
-        return owner(object) == id;
+        return ownerId(object) == id;
     }
 
     /** Returns the number that this keeper gave to an object, as its owner or a sharer; 0 if it gave none. */
     public final long number(Marked object) {
         long mark = object.reknit$mark();
         long claim = bound(object, mark);
-        if (keeper(claim) == id || (mark & SHARED) == 0) {
+        if (keeperId(claim) == id || (mark & SHARED) == 0) {
             return numberIn(claim);
         }
         synchronized (lock(object)) {
@@ -133,7 +136,7 @@ public abstract class Keeper {
 
     private long numberIn(long claim) {
         long number = (claim & NUMBER_MASK) ^ salt;
-        return keeper(claim) == id && number != salt && number <= highest ? number : 0;
+        return keeperId(claim) == id && number != salt && number <= highest ? number : 0;
     }
 
     /**
@@ -142,7 +145,7 @@ public abstract class Keeper {
      * @return false if another live keeper has numbered the object, or the mark cannot hold the number
      */
     public final boolean keep(Marked object, long number) {
-        return claim(object, number, false);
+        return claim(object, number, /* takesOver= */ false);
     }
 
     /**
@@ -155,13 +158,14 @@ public abstract class Keeper {
 
     private boolean claim(Marked object, long number, boolean takesOver) {
         long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
+        // A number whose scrambled bits are all 0 would read as "no number".
         if (number > NUMBER_MASK || (number != 0 && (number == salt || (bound(object, claim) & NUMBER_MASK) == 0))) {
             return false;
         }
         if (number > highest) {
             highest = number;
-            if (number > HIGHEST.get()) {
-                HIGHEST.accumulateAndGet(number, Math::max);
+            if (number > HIGHEST_NUMBER.get()) {
+                HIGHEST_NUMBER.accumulateAndGet(number, Math::max);
             }
         }
         if (object.reknit$mark() == (WATCHED | REPORTS_EXPOSURE | bound(object, claim))) {
@@ -194,13 +198,13 @@ public abstract class Keeper {
      * number to the object; otherwise returns null.
      */
     private @Nullable Keeper otherOwner(long claim) {
-        long other = keeper(claim);
-        if (other == id || (claim & NUMBER_MASK) == 0 || (other == gone && LAST.get() <= KEEPERS)) {
+        long other = keeperId(claim);
+        if (other == id || (claim & NUMBER_MASK) == 0 || (other == goneKeeperId && LAST.get() <= KEEPERS)) {
             return null;
         }
         Keeper owner = find(other);
         if (owner == null && other <= LAST.get()) {
-            gone = other;
+            goneKeeperId = other;
         }
         return owner == null || owner.numberIn(claim) == 0 ? null : owner;
     }
@@ -217,7 +221,7 @@ public abstract class Keeper {
      */
     public final boolean share(Marked object) {
         synchronized (lock(object)) {
-            long other = owner(object);
+            long other = ownerId(object);
             if (other == id || find(other) == null) {
                 return false;
             }
@@ -229,7 +233,7 @@ public abstract class Keeper {
 
     /** Returns whether the state of another keeper may contain an object of this keeper's state. */
     public final boolean sharesWithOthers(Object part) {
-        return mayBeShared(part) && all(part).stream().anyMatch(each -> each != this);
+        return mayBeShared(part) && sharersAndOwner(part).stream().anyMatch(each -> each != this);
     }
 
     private boolean mayBeShared(Object part) {
@@ -242,7 +246,7 @@ public abstract class Keeper {
      * @return false if all of them were registered already
      */
     public final boolean shareUnmarked(Object part, Object holder) {
-        List<Keeper> all = all(holder);
+        List<Keeper> all = sharersAndOwner(holder);
         all.add(this);
         boolean added = false;
         synchronized (lock(part)) {
@@ -279,7 +283,8 @@ public abstract class Keeper {
      * watched, unless it was in the owner's final state: it may have moved on to the sharer.
      */
     private static long unshared(Marked object, long mark) {
-        boolean isAbandoned = (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeper(bound(object, mark))) == null;
+        boolean isAbandoned =
+                (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeperId(bound(object, mark))) == null;
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
@@ -310,7 +315,7 @@ public abstract class Keeper {
      */
     public final void notifyOthers(Object part) {
         if (mayBeShared(part)) {
-            for (Keeper each : all(part)) {
+            for (Keeper each : sharersAndOwner(part)) {
                 if (each != this) {
                     each.sharedWritten(part);
                 }
@@ -319,7 +324,7 @@ public abstract class Keeper {
     }
 
     /** Returns the sharers of an object, and then its owner. */
-    private static List<Keeper> all(Object part) {
+    private static List<Keeper> sharersAndOwner(Object part) {
         synchronized (lock(part)) {
             List<Keeper> all = new ArrayList<>(part instanceof Marked ? sharing(part) : Sharers.of(part));
             Keeper owner = of(part);
@@ -345,7 +350,7 @@ public abstract class Keeper {
     static long callersClaim(Marked object) {
         if (isShared(object)) {
             synchronized (lock(object)) {
-                for (Keeper each : all(object)) {
+                for (Keeper each : sharersAndOwner(object)) {
                     long claim =
                             each.keeps(object) ? bound(object, object.reknit$mark()) : Sharers.claim(object, each.id);
                     if (each.numberIn(claim) != 0 && UndoLog.ofThread().isIn(each)) {
@@ -364,10 +369,10 @@ public abstract class Keeper {
     static void restoreClaim(Marked object, long claim) {
         synchronized (lock(object)) {
             if (!isNumbered(object, object.reknit$mark())) {
-                boolean isShared = Sharers.remove(object, keeper(claim));
+                boolean isShared = Sharers.remove(object, keeperId(claim));
                 object.reknit$mark(WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | bound(object, claim));
-            } else if (owner(object) != keeper(claim)) {
-                Sharers.add(object, keeper(claim), claim);
+            } else if (ownerId(object) != keeperId(claim)) {
+                Sharers.add(object, keeperId(claim), claim);
                 object.reknit$mark(object.reknit$mark() | SHARED);
             }
         }
@@ -375,7 +380,7 @@ public abstract class Keeper {
 
     private static boolean isNumbered(Marked object, long mark) {
         long claim = bound(object, mark);
-        Keeper keeper = find(keeper(claim));
+        Keeper keeper = find(keeperId(claim));
         return keeper != null && keeper.numberIn(claim) != 0;
     }
 
@@ -441,7 +446,7 @@ public abstract class Keeper {
             }
         }
         if (mark < 0 && (mark & SHARED) != 0) {
-            List<Keeper> all = all(object);
+            List<Keeper> all = sharersAndOwner(object);
             all.forEach(each -> each.sharedWritten(object));
             if (all.isEmpty() && (mark & IN_FINAL_STATE) != 0) {
                 reportOrphan(object, mark);
@@ -458,7 +463,7 @@ public abstract class Keeper {
         long claim = bound(object, mark);
         if (wasIssued(claim)
                 && ((mark & IN_FINAL_STATE) != 0
-                        || ((mark & NUMBER_MASK) != 0 && !Orphans.wasSearched(keeper(claim))))) {
+                        || ((mark & NUMBER_MASK) != 0 && !Orphans.wasSearched(keeperId(claim))))) {
             Orphans.report(object);
         }
     }
@@ -466,7 +471,7 @@ public abstract class Keeper {
     /** Returns whether any keeper can have issued a claim. A mark that reflection has copied decodes to random bits. */
     private static boolean wasIssued(long claim) {
         long last = LAST.get();
-        return last > KEEPERS || (keeper(claim) <= last && (claim & NUMBER_MASK) <= HIGHEST.get());
+        return last > KEEPERS || (keeperId(claim) <= last && (claim & NUMBER_MASK) <= HIGHEST_NUMBER.get());
     }
 
     /**
@@ -513,7 +518,7 @@ public abstract class Keeper {
     public static void met(Marked holder, @Nullable Object part) {
         long mark = holder.reknit$mark();
         if ((mark & REPORTS_EXPOSURE) != 0 && (mark & SHARED) != 0) {
-            all(holder).forEach(each -> each.handedOut(holder, part));
+            sharersAndOwner(holder).forEach(each -> each.handedOut(holder, part));
         } else if ((mark & REPORTS_EXPOSURE) != 0) {
             Keeper keeper = of(holder);
             if (keeper == null || !keeper.handedOut(holder, part)) {
@@ -552,7 +557,7 @@ public abstract class Keeper {
 
     private static boolean mayBeForeign(Marked holder) {
         long mark = holder.reknit$mark();
-        return (mark & REPORTS_EXPOSURE) != 0 && keeper(bound(holder, mark)) != keeper(UndoLog.newborn());
+        return (mark & REPORTS_EXPOSURE) != 0 && keeperId(bound(holder, mark)) != keeperId(UndoLog.newborn());
     }
 
     private static void reportIfForeign(Marked holder, @Nullable Object part) {
@@ -601,7 +606,7 @@ public abstract class Keeper {
      * that keeper's state, or was created in a call on that state and may have become a part.
      */
     public static @Nullable Keeper of(Object object) {
-        return object instanceof Marked marked ? find(owner(marked)) : null;
+        return object instanceof Marked marked ? find(ownerId(marked)) : null;
     }
 
     /** Returns whether an object may belong to a durable object on which this thread has no call or transaction. */
@@ -610,7 +615,7 @@ public abstract class Keeper {
             return false;
         }
         if (isShared(marked)) {
-            return all(marked).stream().anyMatch(each -> !log.isIn(each));
+            return sharersAndOwner(marked).stream().anyMatch(each -> !log.isIn(each));
         }
         Keeper keeper = of(marked);
         return keeper != null && !log.isIn(keeper);
@@ -680,7 +685,7 @@ public abstract class Keeper {
     // ---- locking and decoding marks
 
     private static Object lock(Object object) {
-        return LOCKS[object.getClass().hashCode() & (LOCKS.length - 1)];
+        return MARK_LOCKS[object.getClass().hashCode() & (MARK_LOCKS.length - 1)];
     }
 
     /**
@@ -692,11 +697,11 @@ public abstract class Keeper {
         return (bits & NUMBER_MASK) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);
     }
 
-    private static long owner(Marked object) {
-        return keeper(bound(object, object.reknit$mark()));
+    private static long ownerId(Marked object) {
+        return keeperId(bound(object, object.reknit$mark()));
     }
 
-    private static long keeper(long claim) {
+    private static long keeperId(long claim) {
         return (claim & ~FLAGS) >>> NUMBER_BITS;
     }
 

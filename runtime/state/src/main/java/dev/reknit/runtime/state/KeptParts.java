@@ -60,13 +60,13 @@ final class KeptParts {
         }
     };
 
-    private final List<StateParts> owners;
+    private final List<StateParts> states;
     private final List<Object> reached = new ArrayList<>();
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(MAX_REFERENCES));
     private int budget = MAX_REFERENCES;
 
-    private KeptParts(List<StateParts> owners) {
-        this.owners = owners;
+    private KeptParts(List<StateParts> states) {
+        this.states = states;
     }
 
     /**
@@ -131,8 +131,8 @@ final class KeptParts {
      * Returns the parts that a bounded search finds from a holder. The search does not enter durable objects, because
      * their methods have barriers.
      */
-    static List<Object> in(Object holder, List<StateParts> owners) {
-        KeptParts search = new KeptParts(owners);
+    static List<Object> in(Object holder, List<StateParts> states) {
+        KeptParts search = new KeptParts(states);
         if (holder instanceof Class<?> type) {
             search.read(REFERENCES.get(type).ofClass(), null);
         } else {
@@ -151,18 +151,19 @@ final class KeptParts {
             return;
         }
         Object storage = references.kind() == Kind.OF_JDK ? Touches.storage(object) : object;
-        boolean isPart = StateParts.isKnown(owners, storage);
+        boolean isPart = StateParts.isKnown(states, storage);
         if (isPart) {
             parts.add(storage);
         }
         if (references.kind() == Kind.UNWOVEN) {
             read(references.ofInstances(), object);
-        } else if (budget > 0 && (references.kind() == Kind.OF_JDK || isEntered(object, isPart))) {
+        } else if (budget > 0 && (references.kind() == Kind.OF_JDK || shouldEnter(object, isPart))) {
             follow(storage);
         }
     }
 
-    private static boolean isEntered(Object woven, boolean isPart) {
+    /** The search enters neither a durable object, nor an object that belongs to another state. */
+    private static boolean shouldEnter(Object woven, boolean isPart) {
         return !InstanceLock.isDurable(woven) && (isPart || Keeper.of(woven) == null);
     }
 
@@ -196,7 +197,7 @@ final class KeptParts {
                 for (Iterator<?> each = elements.iterator(); budget > 0 && each.hasNext(); ) {
                     add(each.next());
                 }
-            } else if (!StateParts.isKnown(owners, container) && isIndex(elements)) {
+            } else if (!StateParts.isKnown(states, container) && startsWithUntrackedPart(elements)) {
                 for (Object each : elements) {
                     if (isUntrackedPart(each)) {
                         reached.add(each);
@@ -208,7 +209,7 @@ final class KeptParts {
         }
     }
 
-    private boolean isIndex(Collection<?> elements) {
+    private boolean startsWithUntrackedPart(Collection<?> elements) {
         Iterator<?> each = elements.iterator();
         for (int i = 0; i < SAMPLE && each.hasNext(); i++) {
             if (isUntrackedPart(each.next())) {
@@ -221,7 +222,7 @@ final class KeptParts {
     private boolean isUntrackedPart(@Nullable Object object) {
         return object != null
                 && PartLayout.of(object).role() == PartLayout.Role.MUTABLE
-                && StateParts.isKnown(owners, object);
+                && StateParts.isKnown(states, object);
     }
 
     private void read(List<Field> fields, @Nullable Object object) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Libraries {
     /** The constant that the weaver adds to a class whose objects can be saved. */
-    private static final String SAVED = "reknit$state";
+    private static final String SAVEABLE_MARKER = "reknit$state";
 
     private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
         @Override
@@ -72,7 +72,7 @@ final class Libraries {
 
     private Libraries() {}
 
-    /** As {@link FieldRole.Holder#writesContents}. */
+    /** Returns whether a class is a collection or a map, or writes or replaces its serialized form. */
     static boolean writesContents(Class<?> type) {
         return WRITES_CONTENTS.get(type);
     }
@@ -83,14 +83,14 @@ final class Libraries {
     }
 
     /**
-     * Returns whether a class was compiled with a checkpointed class that is only rolled back. Without tracking, the
-     * weaver leaves the classes of such a state unchanged, so only their jar or folder identifies them. A jar that also
-     * contains Reknit bundles libraries, and identifies nothing.
+     * Returns whether an unwoven class still counts as the application's, because it was compiled together with a
+     * checkpointed class that is never saved. The weaver may leave the state of such a class unwoven, so a common jar
+     * or folder serves as evidence. A jar that also contains Reknit does not count, since it bundles libraries.
      *
      * @param byPackage whether the {@link PackageRule} applies too
      */
     static boolean isCompiledWith(Class<?> type, Class<?> checkpointed, boolean byPackage) {
-        if (declaredFields(checkpointed).anyMatch(each -> each.getName().equals(SAVED))) {
+        if (declaredFields(checkpointed).anyMatch(each -> each.getName().equals(SAVEABLE_MARKER))) {
             return false;
         }
         String location = location(checkpointed);
@@ -177,7 +177,7 @@ final class Libraries {
     private static boolean isWoven(Class<?> type) {
         return declaredFields(type)
                 .anyMatch(each -> each.getName().equals(TrackedFields.COPIED)
-                        || each.getName().equals(SAVED));
+                        || each.getName().equals(SAVEABLE_MARKER));
     }
 
     private static boolean hasInstanceFields(Class<?> type) {

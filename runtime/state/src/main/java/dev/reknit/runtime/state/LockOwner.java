@@ -20,12 +20,12 @@ record LockOwner(long waitsFor, @Nullable String lock, String text) {
     private static final LockOwner UNKNOWN = new LockOwner(NOBODY, null, "");
 
     /** Inspects the current state of the thread with this id. */
-    static LockOwner of(long number) {
+    static LockOwner of(long threadId) {
         try {
-            ThreadInfo info = Bean.THREADS.getThreadInfo(number);
+            ThreadInfo info = Bean.THREADS.getThreadInfo(threadId);
             if (info != null && info.getLockName() != null && info.getThreadState() != Thread.State.BLOCKED) {
                 // The stack trace is requested only in this case, because taking it stops all threads of the JVM.
-                info = Bean.THREADS.getThreadInfo(number, 1);
+                info = Bean.THREADS.getThreadInfo(threadId, 1);
             }
             return info == null || info.getLockName() == null ? UNKNOWN : of(info);
         } catch (LinkageError | SecurityException withoutManagement) {
@@ -34,9 +34,9 @@ record LockOwner(long waitsFor, @Nullable String lock, String text) {
     }
 
     private static LockOwner of(ThreadInfo info) {
-        boolean goesOnByItself = info.getThreadState() == Thread.State.TIMED_WAITING && !isInWait(info);
+        boolean endsByTimeout = info.getThreadState() == Thread.State.TIMED_WAITING && !isInWait(info);
         return new LockOwner(
-                goesOnByItself ? NOBODY : info.getLockOwnerId(),
+                endsByTimeout ? NOBODY : info.getLockOwnerId(),
                 info.getLockName(),
                 "thread " + info.getThreadName() + ", which " + (isInWait(info) ? "is in wait() on " : "waits for ")
                         + info.getLockName());
@@ -53,7 +53,7 @@ record LockOwner(long waitsFor, @Nullable String lock, String text) {
     /**
      * Returns whether the thread waits for the monitor of an object, either to enter it or in {@link Object#wait()}.
      */
-    boolean isAt(Object object) {
+    boolean waitsForMonitorOf(Object object) {
         return (object.getClass().getName() + '@' + Integer.toHexString(System.identityHashCode(object))).equals(lock);
     }
 

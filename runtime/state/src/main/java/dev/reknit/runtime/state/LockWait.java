@@ -24,19 +24,19 @@ import org.jspecify.annotations.Nullable;
  * caller overtakes it, and runs without the lock: the monitor keeps the two apart, as it would in unwoven code.
  */
 final class LockWait {
-    private static final Object SEARCH = new Object();
+    private static final Object CYCLE_SEARCH_LOCK = new Object();
 
     /** The delay before the first deadlock check. It doubles after each check. */
-    private static final long FIRST_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long FIRST_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
      * The delay before the first deadlock check if this thread holds the object's monitor. It is short, since other
      * threads may be waiting for that monitor.
      */
-    private static final long FIRST_LOOK_WITH_MONITOR_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final long FIRST_CHECK_WITH_MONITOR_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LONG_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final InstanceLock lock;
     private final Object object;
@@ -74,9 +74,10 @@ final class LockWait {
         if (unit != null) {
             enter(unit);
         } else if (lock.residence() != null) {
-            await(owner -> false); // Only the holder of the lock commits the changes of a shared object.
+            await(owner -> false); // Several processes share the object, so its commit needs the lock.
         } else if (!hasMonitor || !UndoLog.isThreadIn(lock)) {
-            await(this::ownerLetsIn);
+            // Skipped by a call that is nested in one which has already overtaken the owner.
+            await(this::tryOvertakeOwner);
         }
     }
 
@@ -111,7 +112,7 @@ final class LockWait {
     private boolean await(Unless unless) {
         Waiter waiter = begin();
         boolean interrupted = false;
-        long pause = hasMonitor ? FIRST_LOOK_WITH_MONITOR_NANOS : FIRST_LOOK_NANOS;
+        long pause = hasMonitor ? FIRST_CHECK_WITH_MONITOR_NANOS : FIRST_CHECK_NANOS;
         boolean reported = false;
         long now = began;
         try {
@@ -120,25 +121,25 @@ final class LockWait {
                     return false;
                 }
                 try {
-                    if (lock.tryLock(Math.min(pause, left(now)), TimeUnit.NANOSECONDS)) {
+                    if (lock.tryLock(Math.min(pause, remainingNanos(now)), TimeUnit.NANOSECONDS)) {
                         return true;
                     }
                 } catch (InterruptedException e) {
                     interrupted = true;
                     continue;
                 }
-                List<String> circle = waiter.lastingCircle();
-                if (!circle.isEmpty() && applies(unless)) {
+                List<String> cycle = waiter.stableCycle();
+                if (!cycle.isEmpty() && applies(unless)) {
                     return false; // The cycle is only the owner waiting for this thread's monitor.
                 }
-                check(circle);
+                throwIfDeadlocked(cycle);
                 pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
                 now = clock.nanoTime();
                 checkSuspect(now);
-                if (left(now) <= 0) {
+                if (remainingNanos(now) <= 0) {
                     throw tooLong(now);
                 }
-                if (!reported && now - began >= LONG_NANOS) {
+                if (!reported && now - began >= LONG_WAIT_NANOS) {
                     reported = true;
                     report(now - began);
                 }
@@ -152,7 +153,7 @@ final class LockWait {
     }
 
     /** Returns the remaining time to wait, in nanoseconds. */
-    private long left(long now) {
+    private long remainingNanos(long now) {
         return unit == null ? limit.left(now) : began + unit.limitNanos() - now;
     }
 
@@ -162,10 +163,10 @@ final class LockWait {
     }
 
     private Waiter begin() {
-        synchronized (SEARCH) {
+        synchronized (CYCLE_SEARCH_LOCK) {
             Waiter waiter = Waiter.begin(lock::owner, () -> "in " + site + " waits for " + name());
             try {
-                check(waiter.circleOfWaiters());
+                throwIfDeadlocked(waiter.circleOfWaiters());
                 return waiter;
             } catch (CheckpointDeadlockException refused) {
                 waiter.close();
@@ -178,24 +179,24 @@ final class LockWait {
      * Returns whether the owner can be overtaken: it waits for the monitor that this thread holds, so it can neither
      * proceed nor release the lock.
      */
-    private boolean ownerLetsIn(Thread owner) {
+    private boolean tryOvertakeOwner(Thread owner) {
         return hasMonitor
-                && LockOwner.of(owner.getId()).isAt(object)
+                && LockOwner.of(owner.getId()).waitsForMonitorOf(object)
                 && lock.owner() == owner
                 && UndoLog.tryOvertake(owner, lock);
     }
 
     private boolean ownerAwaitsNotification(Thread owner) {
         return owner.getState() != Thread.State.BLOCKED
-                && LockOwner.of(owner.getId()).isAt(object);
+                && LockOwner.of(owner.getId()).waitsForMonitorOf(object);
     }
 
     // ---- deadlocks
 
-    private void check(List<String> circle) {
-        if (!circle.isEmpty()) {
+    private void throwIfDeadlocked(List<String> cycle) {
+        if (!cycle.isEmpty()) {
             throw new CheckpointDeadlockException(
-                    site + " waits for " + name() + ", which is held by " + String.join("; ", circle)
+                    site + " waits for " + name() + ", which is held by " + String.join("; ", cycle)
                             + ". This is a deadlock, so the call is rejected; call checkpointed methods of several"
                             + " objects in a consistent order, or put @Retry on the outer call");
         }
@@ -215,11 +216,12 @@ final class LockWait {
         } else if (owner != suspect) {
             suspect = owner;
             suspectedSince = now;
-        } else if (now - suspectedSince >= LONG_NANOS) {
-            check(List.of("thread " + owner.getName() + " (" + owner.getId() + "), which has been blocked for "
-                    + TimeUnit.NANOSECONDS.toSeconds(now - suspectedSince)
-                    + " s, most likely by this thread, which has the monitor of "
-                    + name()));
+        } else if (now - suspectedSince >= LONG_WAIT_NANOS) {
+            throwIfDeadlocked(
+                    List.of("thread " + owner.getName() + " (" + owner.getId() + "), which has been blocked for "
+                            + TimeUnit.NANOSECONDS.toSeconds(now - suspectedSince)
+                            + " s, most likely by this thread, which has the monitor of "
+                            + name()));
         }
     }
 
@@ -244,9 +246,10 @@ final class LockWait {
 
     private LockTimeoutException tooLong(long now) {
         Thread owner = lock.owner();
-        HeldLocks holds = lock.holder();
-        String by =
-                owner == null ? "" : ", which is held by " + describe(owner) + (holds == null ? "" : ", in " + holds);
+        HeldLocks transaction = lock.holder();
+        String by = owner == null
+                ? ""
+                : ", which is held by " + describe(owner) + (transaction == null ? "" : ", in " + transaction);
         return new LockTimeoutException(
                 site + " has waited " + Nanos.text(now - began) + " for " + name() + by + ". The call is rejected; "
                         + (unit == null

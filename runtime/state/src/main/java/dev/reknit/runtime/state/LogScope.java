@@ -26,10 +26,10 @@ final class LogScope extends CopyingScope {
     /** How many times this thread held the lock before the call. Set by the gate that has taken the lock. */
     int heldBefore;
 
-    private int referencesBefore;
-    private int arraysBefore;
+    private int startPosition;
+    private int arrayEntriesBefore;
     private long outerEpoch;
-    private long outerNewborn;
+    private long outerInitialMark;
 
     /** The number of references in nested scopes' entries that this scope's own entries make redundant. */
     private int savedAgain;
@@ -57,7 +57,7 @@ final class LogScope extends CopyingScope {
     private @Nullable ScopeSavepoint savepoint;
 
     /** For a savepoint, the listener of the call in which it was set. */
-    private @Nullable CommitListener inherited;
+    private @Nullable CommitListener inheritedListener;
 
     LogScope(UndoLog log, int depth) {
         super(log, depth);
@@ -68,9 +68,9 @@ final class LogScope extends CopyingScope {
     /** Opens the scope of a savepoint. As at the start of a call, it copies the untracked fields of the receivers. */
     static void openSavepoint(UndoLog log, ScopeSavepoint point) {
         LogScope around = log.scope(log.depth() - 1);
-        LogScope scope = log.open(Objects.requireNonNull(around.plan), null, null);
+        LogScope scope = log.open(Objects.requireNonNull(around.plan), /* self= */ null, /* lock= */ null);
         scope.savepoint = point;
-        scope.inherited = around.listener();
+        scope.inheritedListener = around.listener();
         scope.check = Verification.isOn() ? new RollbackCheck(scope) : null;
         scope.opening = true;
         try {
@@ -91,13 +91,13 @@ final class LogScope extends CopyingScope {
         try {
             if (Verification.isOn()) {
                 check = new RollbackCheck(this);
-                check.expect(plan, arguments, lock == null);
+                check.expect(plan, arguments, /* isAtomic= */ lock == null);
             }
             opening = true;
             copyRoots(plan, self, arguments);
             opening = false;
             if (lock == null && arguments != null) {
-                copyLocked(self, arguments);
+                copyAtomicArguments(self, arguments);
             }
             captureCaches(self, arguments);
             return this;
@@ -107,6 +107,7 @@ final class LogScope extends CopyingScope {
         }
     }
 
+    /** Saves the transient fields of objects in a shared store. The log has a completion only if it uses one. */
     private void captureCaches(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
         if (log.completion != null) {
             caches().capture(self, arguments);
@@ -126,23 +127,23 @@ final class LogScope extends CopyingScope {
             @Nullable Object self,
             @Nullable InstanceLock lock,
             long outerEpoch,
-            long outerNewborn) {
+            long outerInitialMark) {
         this.plan = plan;
         this.self = self;
         this.lock = lock;
         this.outerEpoch = outerEpoch;
-        this.outerNewborn = outerNewborn;
+        this.outerInitialMark = outerInitialMark;
         opening = false;
         undone = false;
         repeatable = false;
         committed = false;
-        referencesBefore = log.mark();
-        arraysBefore = log.arrays().saved();
+        startPosition = log.mark();
+        arrayEntriesBefore = log.arrays().entryCount();
         savedAgain = 0;
         copied = null;
     }
 
-    // ---- copies of objects that were passed to code without write barriers
+    // ---- touches: copies of objects that were passed to code without write barriers
 
     ScopeTouches touches() {
         if (touches == null) {
@@ -234,7 +235,7 @@ final class LogScope extends CopyingScope {
     public void succeeded() {
         endInner();
         reportTouches();
-        refuseChanges();
+        rejectForbiddenChanges();
         end();
     }
 
@@ -248,10 +249,10 @@ final class LogScope extends CopyingScope {
             }
         } catch (Throwable failure) {
             // Another policy's result predicate threw. It will throw again in that policy, and fail the call.
-            restoreFor(failure);
+            restoreIfRequired(failure);
         } finally {
             reportTouches();
-            refuseChanges();
+            rejectForbiddenChanges();
             end();
         }
     }
@@ -277,11 +278,11 @@ final class LogScope extends CopyingScope {
             }
             withTouches(ScopeTouches::report);
             withTouches(ScopeTouches::retainReported);
-            checkShared();
+            checkSharedStoreCommit();
             if (depth > 0) {
                 log.scope(depth - 1).compensations.add(journal);
             }
-            journal.commit(log, referencesBefore);
+            journal.commit(log, startPosition);
             committed = true;
         } catch (Throwable failure) {
             try {
@@ -295,9 +296,9 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    private void checkShared() {
+    private void checkSharedStoreCommit() {
         if (log.completion != null) {
-            log.completion.beforeCommit(log, referencesBefore);
+            log.completion.beforeCommit(log, startPosition);
         }
     }
 
@@ -316,11 +317,11 @@ final class LogScope extends CopyingScope {
                 if (touches != null) {
                     withTouches(ScopeTouches::report);
                 }
-                checkShared();
+                checkSharedStoreCommit();
                 unit.commit(log);
             }
         } catch (Throwable failure) {
-            restoreFor(failure);
+            restoreIfRequired(failure);
             throw failure;
         } finally {
             end();
@@ -339,9 +340,9 @@ final class LogScope extends CopyingScope {
     }
 
     /** Rolls back and throws if the call has changed an object that no longer accepts changes, or is read-only. */
-    private void refuseChanges() {
+    private void rejectForbiddenChanges() {
         String why = lock == null ? null : lock.refusal();
-        boolean hasEntries = !undone && log.mark() != referencesBefore;
+        boolean hasEntries = !undone && log.mark() != startPosition;
         if (why == null && hasEntries && violatesReadOnly()) {
             why = "it has changed its object, but is @Checkpointed(readOnly = true). Make the change in another method,"
                     + " or remove readOnly";
@@ -364,19 +365,19 @@ final class LogScope extends CopyingScope {
 
     private boolean violatesReadOnly() {
         CommitListener listener = plan != null && plan.readOnly() ? listener() : null;
-        return listener != null && listener.isStateChanged(log, referencesBefore);
+        return listener != null && listener.isStateChanged(log, startPosition);
     }
 
     private boolean isChanged() {
         CommitListener listener = listener();
-        return listener == null || listener.isChanged(log, referencesBefore);
+        return listener == null || listener.isChanged(log, startPosition);
     }
 
     @Override
     public void failed(Throwable failure) {
         try {
             endInner();
-            restoreFor(failure);
+            restoreIfRequired(failure);
             reportTouches();
         } finally {
             end();
@@ -385,7 +386,7 @@ final class LogScope extends CopyingScope {
 
     @Override
     public boolean rollBack() {
-        return rollBack(true);
+        return rollBack(/* handsOver= */ true);
     }
 
     /**
@@ -423,7 +424,7 @@ final class LogScope extends CopyingScope {
         while (log.depth() > depth + 1) {
             LogScope inner = log.scope(log.depth() - 1);
             if (inner.savepoint == null) {
-                inner.undo(new ArrayList<>(), true);
+                inner.undo(new ArrayList<>(), /* handsOver= */ true);
             }
             inner.end();
         }
@@ -431,7 +432,7 @@ final class LogScope extends CopyingScope {
 
     // ---- rollback
 
-    private void restoreFor(Throwable failure) {
+    private void restoreIfRequired(Throwable failure) {
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
             if (plan.restoring().matches(failure)) {
@@ -445,7 +446,7 @@ final class LogScope extends CopyingScope {
 
     private void restore(CheckpointPlan plan, @Nullable Throwable failure) {
         List<RestoreFailure> failures = new ArrayList<>(0);
-        int restored = undo(failures, true);
+        int restored = undo(failures, /* handsOver= */ true);
         if (check != null) {
             check.compare(plan, failure);
         }
@@ -470,7 +471,7 @@ final class LogScope extends CopyingScope {
         } catch (RuntimeException | VirtualMachineError unresolved) {
             // Ignored: the objects that are already known to be parts are still restored.
         }
-        return touches().toRestore(referencesBefore);
+        return touches().toRestore(startPosition);
     }
 
     private int undo(List<RestoreFailure> failures, boolean handsOver) {
@@ -478,11 +479,11 @@ final class LogScope extends CopyingScope {
         Set<Object> known = copied;
         copied = null;
         List<GraphSnapshot> taken = new ArrayList<>(0);
-        List<Runnable> compensating = compensations.prepare(log, referencesBefore, touched);
-        List<Runnable> reports = Keeper.rollingBack(log, referencesBefore);
+        List<Runnable> compensating = compensations.prepare(log, startPosition, touched);
+        List<Runnable> reports = Keeper.rollingBack(log, startPosition);
         int restored;
         try {
-            restored = log.undoTo(referencesBefore, failures, taken, touched);
+            restored = log.undoTo(startPosition, failures, taken, touched);
         } finally {
             reports.forEach(Runnable::run);
         }
@@ -490,17 +491,17 @@ final class LogScope extends CopyingScope {
         if (touches != null && depth > 0) {
             withTouches(own -> own.rolledBack(touched));
             if (isCommitPoint()) {
-                // A touch made before a restored object was copied is needed only if keep() passes that copy to the
-                // enclosing scope.
+                // A touch made before a restored object was copied is needed only if handOverRestored() passes that
+                // copy to the enclosing scope.
                 touches().all().removeIf(each -> !each.reported && (known == null || !known.contains(each.object)));
             }
         }
-        log.rollback().runLogging();
+        log.rollback().runLogAgainTasks();
         if (depth > 0) {
             log.scope(depth - 1).savedAgain = 0;
         }
         if (known != null && depth > 0 && handsOver) {
-            keep(taken, known);
+            handOverRestored(taken, known);
         }
         compensating.forEach(Runnable::run);
         if (caches != null) {
@@ -512,7 +513,7 @@ final class LogScope extends CopyingScope {
         return restored;
     }
 
-    /** As {@link Residence.Completion#rolledBack} defines it. */
+    /** Returns whether this scope is nested, and no enclosing call has the object as its receiver. */
     private boolean isIdle(Object object) {
         for (int i = 0; i < depth; i++) {
             if (log.scope(i).self == object) {
@@ -529,19 +530,19 @@ final class LogScope extends CopyingScope {
         InstanceLock held = lock;
         boolean isInterim = depth > 0 && log.interim().isBetweenRepeatables();
         if (isInterim && !undone) {
-            log.interim().keeping(this);
+            log.interim().beforeHandOver(this);
         }
         if (held != null && !undone) {
             boolean isReadOnly = Objects.requireNonNull(plan).readOnly();
             if (!isReadOnly) {
-                held.committed(self, log, depth, referencesBefore);
+                held.committed(self, log, depth, startPosition);
             }
             if (depth == 0 && (isReadOnly || held.listener() == null)) {
                 Keeper.committed(log, 0);
             }
         }
         HeldLocks unit = log.unit();
-        if (unit != null && held != null && !undone && isJoinedChange()) {
+        if (unit != null && held != null && !undone && changedObjectThatJoinsTransactions()) {
             unit.joinedCallChanged();
         }
         if (held != null && heldBefore == 0 && held.listener() != null && unit == null) {
@@ -571,28 +572,28 @@ final class LogScope extends CopyingScope {
         copied = null;
         wrappers = null;
         savepoint = null;
-        inherited = null;
-        AssertionError wrong = null;
+        inheritedListener = null;
+        AssertionError verificationFailure = null;
         if (check != null) {
-            wrong = check.mismatch;
+            verificationFailure = check.mismatch;
             check = null;
         }
-        log.close(outerEpoch, outerNewborn);
+        log.close(outerEpoch, outerInitialMark);
         if (held != null) {
             log.leave(held, heldBefore); // The outermost scope of a transaction has no lock.
         }
         if (depth == 0) {
             log.ended(undone);
         }
-        if (wrong != null) {
-            throw wrong;
+        if (verificationFailure != null) {
+            throw verificationFailure;
         }
     }
 
-    private boolean isJoinedChange() {
+    private boolean changedObjectThatJoinsTransactions() {
         CommitListener listener = listener();
         try {
-            return listener != null && listener.joinsTransactions() && log.mark() != referencesBefore && isChanged();
+            return listener != null && listener.joinsTransactions() && log.mark() != startPosition && isChanged();
         } catch (VirtualMachineError exhausted) {
             return true; // The scope must end.
         }
@@ -601,12 +602,12 @@ final class LogScope extends CopyingScope {
     /** Transfers this scope's entries and copies to the enclosing scope. */
     private void handOver() {
         Set<Object> known = copied;
-        boolean differs = known != null || log.arrays().saved() != arraysBefore;
-        if (isWorthDropping(differs)) {
-            log.dropNeedless(referencesBefore, this);
+        boolean hasCopies = known != null || log.arrays().entryCount() != arrayEntriesBefore;
+        if (isWorthDropping(hasCopies)) {
+            log.dropRedundant(startPosition, this);
         }
         if (known != null) {
-            log.scope(depth - 1).take(known);
+            log.scope(depth - 1).addCopied(known);
         }
     }
 
@@ -615,17 +616,17 @@ final class LogScope extends CopyingScope {
      * drop them later; this keeps a deep recursion from taking quadratic time. The answer depends only on this scope,
      * so it is the same at any depth of nesting.
      *
-     * @param differs whether the scope has copies or array entries, whose redundancy is not counted
+     * @param hasCopies whether the scope has copies or array entries, whose redundancy is not counted
      */
-    private boolean isWorthDropping(boolean differs) {
+    private boolean isWorthDropping(boolean hasCopies) {
         LogScope outer = log.scope(depth - 1);
-        int needless = outer.savedAgain;
+        int redundant = outer.savedAgain;
         outer.savedAgain = 0;
-        if (differs || (long) needless * MAX_SCAN_RATIO >= log.mark() - referencesBefore) {
-            return differs || needless > 0;
+        if (hasCopies || (long) redundant * MAX_SCAN_RATIO >= log.mark() - startPosition) {
+            return hasCopies || redundant > 0;
         }
         if (depth > 1) {
-            log.scope(depth - 2).savedAgain += needless;
+            log.scope(depth - 2).savedAgain += redundant;
         }
         return false;
     }
@@ -651,7 +652,7 @@ final class LogScope extends CopyingScope {
     @Override
     @Nullable
     CommitListener listener() {
-        return lock == null ? inherited : lock.listener();
+        return lock == null ? inheritedListener : lock.listener();
     }
 
     boolean isOn(InstanceLock object) {
@@ -664,7 +665,7 @@ final class LogScope extends CopyingScope {
         return outermost == null ? this : outermost;
     }
 
-    /** As {@link UndoLog#beginRepeatable}. */
+    /** Marks this scope as that of a journaled call. */
     void beginRepeatable() {
         repeatable = true;
     }
@@ -675,7 +676,7 @@ final class LogScope extends CopyingScope {
 
     /** Returns the position of the log at which this scope opened. */
     int start() {
-        return referencesBefore;
+        return startPosition;
     }
 
     /** Notes that a nested scope has added a redundant entry with this many references. */

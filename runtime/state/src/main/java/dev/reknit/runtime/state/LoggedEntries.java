@@ -7,7 +7,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Read-only queries over the complete entries of an {@link UndoLog}, from the newest to the oldest. */
+/**
+ * Read-only queries over the complete entries of an {@link UndoLog}, from the newest to the oldest. An entry occupies a
+ * range in each of two arrays. Its last reference is its {@link Undo}. Its last {@code long} is its start: the index of
+ * its first reference in the high half, and of its first {@code long} in the low half. {@code log.mark()} is the end of
+ * the newest entry.
+ */
 final class LoggedEntries {
     private final EntryStack log;
 
@@ -15,7 +20,7 @@ final class LoggedEntries {
         this.log = log;
     }
 
-    /** As {@link UndoLog#digestSince(int)}. */
+    /** Sums the hashes of the entries from a position on, so that their order does not matter. */
     long digestSince(int from) {
         long sum = 0;
         @Nullable Object[] references = log.references;
@@ -24,9 +29,9 @@ final class LoggedEntries {
         int endOfNumbers = log.numbersDone();
         while (end > from) {
             long start = numbers[endOfNumbers - 1];
-            Undo how = (Undo) Objects.requireNonNull(references[end - 1]);
-            if (how != EntryStack.NOTHING && !(how instanceof TouchUndo)) {
-                sum += digest(how, (int) (start >>> 32), end - 1, (int) start, endOfNumbers - 1);
+            Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
+            if (undo != EntryStack.NOTHING && !(undo instanceof TouchUndo)) {
+                sum += digest(undo, (int) (start >>> 32), end - 1, (int) start, endOfNumbers - 1);
             }
             end = (int) (start >>> 32);
             endOfNumbers = (int) start;
@@ -34,7 +39,7 @@ final class LoggedEntries {
         return sum;
     }
 
-    /** As {@link UndoLog#digestSince(int, int, Digests, WrittenValues)}. */
+    /** Hashes fields and collections separately; see {@link UndoLog#digestSince(int, int, Digests, WrittenValues)}. */
     void digestSince(int opened, int from, Digests into, @Nullable WrittenValues written) {
         long fields = 0;
         long collections = 0;
@@ -46,20 +51,20 @@ final class LoggedEntries {
         while (end > opened) {
             long start = numbers[endOfNumbers - 1];
             int first = (int) (start >>> 32);
-            Undo how = (Undo) Objects.requireNonNull(references[end - 1]);
-            if (how == SnapshotUndo.SNAPSHOT) {
+            Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
+            if (undo == SnapshotUndo.SNAPSHOT) {
                 copied = true;
                 if (written != null) {
                     ((GraphSnapshot) Objects.requireNonNull(references[first])).reportChanged(written);
                 }
-            } else if (end > from && how != EntryStack.NOTHING) {
-                if (how.isOfFields) {
-                    fields += digest(how, first, end - 1, (int) start, endOfNumbers - 1);
-                } else if (how.isOfCollections) {
-                    collections += digest(how, first, end - 1, (int) start, endOfNumbers - 1);
+            } else if (end > from && undo != EntryStack.NOTHING) {
+                if (undo.isOfFields) {
+                    fields += digest(undo, first, end - 1, (int) start, endOfNumbers - 1);
+                } else if (undo.isOfCollections) {
+                    collections += digest(undo, first, end - 1, (int) start, endOfNumbers - 1);
                 }
                 if (written != null) {
-                    reportWritten(how, first, end - 1, endOfNumbers - 1, written);
+                    reportWritten(undo, first, end - 1, endOfNumbers - 1, written);
                 }
             }
             end = first;
@@ -68,33 +73,33 @@ final class LoggedEntries {
         into.set(fields, copied ? 0 : Digests.known(collections));
     }
 
-    private long digest(Undo how, int first, int end, int firstNumber, int endOfNumbers) {
+    private long digest(Undo undo, int first, int end, int firstNumber, int endOfNumbers) {
         @Nullable Object[] references = log.references;
         long digest = 0;
-        int endOfValues = how.endsWithHolder ? end - 1 : end;
+        int endOfValues = undo.endsWithHolder ? end - 1 : end;
         for (int i = first; i < endOfValues; i++) {
             digest = Digest.mix(digest, Digest.of(references[i]));
         }
-        if (how.endsWithHolder) {
+        if (undo.endsWithHolder) {
             digest = Digest.mix(digest, Digest.ofHolder(references[endOfValues]));
         }
-        int endOfState = endOfNumbers - how.apart;
+        int endOfState = endOfNumbers - undo.unhashedNumbers;
         for (int i = firstNumber; i < endOfState; i++) {
             digest = Digest.mix(digest, log.numbers[i]);
         }
         return Digest.mix(1, digest);
     }
 
-    private void reportWritten(Undo how, int first, int end, int endOfNumbers, WrittenValues to) {
+    private void reportWritten(Undo undo, int first, int end, int endOfNumbers, WrittenValues to) {
         @Nullable Object[] references = log.references;
-        if (how == FieldsUndo.FIELDS) {
+        if (undo == FieldsUndo.FIELDS) {
             to.fields(Objects.requireNonNull(references[end - 1]), references, first, end - 1);
-        } else if (how == ArrayLog.ELEMENT) {
+        } else if (undo == ArrayLog.ELEMENT) {
             ArrayLog.report(Objects.requireNonNull(references[end - 1]), (int) log.numbers[endOfNumbers - 1], to);
-        } else if (how == ArrayLog.WHOLE) {
+        } else if (undo == ArrayLog.WHOLE) {
             ArrayLog.report(Objects.requireNonNull(references[end - 1]), Objects.requireNonNull(references[first]), to);
-        } else if (to.isWhole() && how.isAboutState && !reportsPlace(how, first, end)) {
-            to.passedOver();
+        } else if (to.isWhole() && undo.isAboutState && !hashIdentifiesPosition(undo, first, end)) {
+            to.passedOver(); // No hash covers this change.
         }
     }
 
@@ -102,22 +107,23 @@ final class LoggedEntries {
      * Returns whether an entry's hash identifies the changed position in a collection. That is not the case for an
      * entry with many elements, any of which may have been removed or moved.
      */
-    private boolean reportsPlace(Undo how, int first, int end) {
-        if (!how.isOfCollections) {
+    private boolean hashIdentifiesPosition(Undo undo, int first, int end) {
+        if (!undo.isOfCollections) {
             return false;
         }
-        if (how.key != 0) {
-            Object key = key(how, first, end);
+        if (undo.key != 0) {
+            Object key = key(undo, first, end);
             return key == null || Digest.tells(key);
         }
-        return how.hasIndex() && !(log.references[end - 1] instanceof Object[] many && many.length > 0);
+        return undo.hasIndex() && !(log.references[end - 1] instanceof Object[] many && many.length > 0);
     }
 
-    private @Nullable Object key(Undo how, int first, int end) {
-        return log.references[how.key > 0 ? first + how.key : end + how.key];
+    /** Returns the changed key. A negative {@code undo.key} counts from the entry's end; 0 means that it has none. */
+    private @Nullable Object key(Undo undo, int first, int end) {
+        return log.references[undo.key > 0 ? first + undo.key : end + undo.key];
     }
 
-    /** As {@link UndoLog#changedSince}. */
+    /** Reports the objects that the entries from a position on have changed, possibly with duplicates. */
     void changedSince(int from, ChangedObjects to) {
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
@@ -125,12 +131,12 @@ final class LoggedEntries {
         int endOfNumbers = log.numbersDone();
         while (end > from) {
             long start = numbers[endOfNumbers - 1];
-            Undo how = (Undo) Objects.requireNonNull(references[end - 1]);
+            Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
             int first = (int) (start >>> 32);
-            if (how == ArrayLog.ELEMENT) {
+            if (undo == ArrayLog.ELEMENT) {
                 to.changedElement(Objects.requireNonNull(references[end - 2]), (int) numbers[endOfNumbers - 2]);
-            } else if (how.isAboutState) {
-                report(how, first, end - 1, to);
+            } else if (undo.isAboutState) {
+                report(undo, first, end - 1, to);
             }
             end = first;
             endOfNumbers = (int) start;
@@ -143,8 +149,8 @@ final class LoggedEntries {
         for (int end = log.mark(), numbers = log.numbersDone(); end > from; ) {
             long start = log.numbers[numbers - 1];
             int first = EntryStack.references(start);
-            Undo how = (Undo) Objects.requireNonNull(log.references[end - 1]);
-            Object changed = first == end - 1 ? null : how.changed(log.references[first], log.references[end - 2]);
+            Undo undo = (Undo) Objects.requireNonNull(log.references[end - 1]);
+            Object changed = first == end - 1 ? null : undo.changed(log.references[first], log.references[end - 2]);
             if (changed instanceof GraphSnapshot snapshot) {
                 snapshot.forEach(each -> oldest.put(each, first));
             } else if (changed != null) {
@@ -173,23 +179,23 @@ final class LoggedEntries {
         return holders;
     }
 
-    private void report(Undo how, int first, int end, ChangedObjects to) {
+    private void report(Undo undo, int first, int end, ChangedObjects to) {
         @Nullable Object[] references = log.references;
         Object changed =
-                how.changed(first == end ? null : references[first], first == end ? null : references[end - 1]);
+                undo.changed(first == end ? null : references[first], first == end ? null : references[end - 1]);
         if (changed == null) {
             return;
         }
         if (changed instanceof Several several) {
             to.copied(several);
-        } else if (how == ArrayLog.WHOLE) {
+        } else if (undo == ArrayLog.WHOLE) {
             to.copiedArray(changed, Objects.requireNonNull(references[first]));
-        } else if (how == TouchUndo.PART) {
+        } else if (undo == TouchUndo.PART) {
             to.touched(changed);
-        } else if (how == TouchUndo.POSSIBLE_PART) {
+        } else if (undo == TouchUndo.POSSIBLE_PART) {
             to.touchedUnknown();
-        } else if (how.key != 0) {
-            to.changed(changed, key(how, first, end));
+        } else if (undo.key != 0) {
+            to.changed(changed, key(undo, first, end));
         } else {
             to.changed(changed);
         }

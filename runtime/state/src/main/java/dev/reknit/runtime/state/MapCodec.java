@@ -38,8 +38,9 @@ final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapC
         return new Entries(keys.toArray(), values.toArray());
     }
 
+    /** Returns whether the map has the saved entries, by identity. A hash table must also still find each key. */
     @Override
-    boolean holds(Map<@Nullable Object, @Nullable Object> map, Entries saved, boolean written) {
+    boolean holds(Map<@Nullable Object, @Nullable Object> map, Entries saved, boolean wasRestored) {
         int at = 0;
         boolean inOrder = true;
         for (Map.Entry<@Nullable Object, @Nullable Object> each : map.entrySet()) {
@@ -56,7 +57,7 @@ final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapC
             return inOrder;
         }
         // After it was refilled, a hash table may iterate in a different order.
-        boolean same = inOrder || ((written || !writable) && sameEntries(map, saved));
+        boolean same = inOrder || ((wasRestored || !writable) && sameEntries(map, saved));
         return same && (!writable || Refill.allFound(saved.keys(), map::containsKey));
     }
 
@@ -92,7 +93,7 @@ final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapC
     }
 
     @Override
-    boolean settle(Map<@Nullable Object, @Nullable Object> map) {
+    boolean rehashIfNeeded(Map<@Nullable Object, @Nullable Object> map) {
         if (!writable || map instanceof SortedMap) {
             return false;
         }
@@ -112,7 +113,7 @@ final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapC
     }
 
     @Override
-    boolean asksOthers() {
+    boolean dependsOnOthers() {
         return true;
     }
 }

@@ -15,8 +15,8 @@ public final class OpenFieldLog {
 
     /** Copies an object before one of its unlogged fields is written within a scope. */
     public static void writing(@Nullable Object object, UndoLog log) {
-        reading(object, object, log);
-        log.touches().touchUnlocked(object, false);
+        reading(object, object, log); // Copies the object itself, if it has a mark.
+        log.touches().touchUnlocked(object, /* unwraps= */ false); // An unwoven part has no mark.
     }
 
     /** Like {@link #writing(Object, UndoLog)}, for callers that do not have the log, such as constructors. */
@@ -45,7 +45,8 @@ public final class OpenFieldLog {
     /** Reports that an unlogged field was written outside a scope. */
     public static void wrote(Object object) {
         if (object instanceof Marked marked && marked.reknit$mark() < 0) {
-            Keeper.written(marked, true);
+            // A negative mark is watched. "Known" suppresses the notification if a scope is open after all.
+            Keeper.written(marked, /* known= */ true);
         }
     }
 

@@ -43,21 +43,21 @@ final class OpenScopes {
         return scopes.get(depth - 1);
     }
 
-    /** Returns the epoch of an open scope other than the innermost. */
+    /** Returns the id (epoch) of an open scope other than the innermost. The next inner scope stores it. */
     long epochOf(int at) {
         return scopes.get(at + 1).outerEpoch();
     }
 
     /**
-     * Returns the index of the deepest enclosing scope whose epoch is at most the given number, or 0 if there is none.
+     * Returns the index of the deepest enclosing scope whose epoch is at most the given one, or 0 if there is none.
      * Epochs increase with depth.
      */
-    int lastUpTo(long number) {
+    int lastUpTo(long epoch) {
         int low = 0;
         int high = depth - 2;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (epochOf(middle) <= number) {
+            if (epochOf(middle) <= epoch) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -67,8 +67,8 @@ final class OpenScopes {
     }
 
     /**
-     * Returns whether an open scope belongs to an object whose calls may be replayed. The hash of a replayed command
-     * includes its copies, so the set of copies must not change between releases.
+     * Returns whether an open scope belongs to an object whose calls recovery may run again. Such a call must copy the
+     * same objects as in earlier releases, even needlessly, because the hash that checks its replay depends on them.
      */
     boolean mayBeReplayed() {
         for (int i = 0; i < depth(); i++) {

@@ -20,7 +20,7 @@ final class Orphans {
     /** Whether this thread is currently filling an object with new state. */
     static final ThreadLocal<Boolean> REFILLING = ThreadLocal.withInitial(() -> false);
 
-    /** The ids of the keepers whose final state is known. Ids wrap around, so this takes at most 4 MiB. */
+    /** The ids of the keepers that have searched their state. Ids wrap around, so this takes at most 4 MiB. */
     private static final BitSet SEARCHED = new BitSet(0);
 
     /** The names of the classes that were reported in an environment. */
@@ -28,18 +28,19 @@ final class Orphans {
 
     private Orphans() {}
 
-    static synchronized void setSearched(long keeper, boolean is) {
-        SEARCHED.set(Math.toIntExact(keeper), is);
+    static synchronized void setSearched(long keeperId, boolean searched) {
+        SEARCHED.set(Math.toIntExact(keeperId), searched);
     }
 
-    static synchronized boolean wasSearched(long keeper) {
-        return SEARCHED.get(Math.toIntExact(keeper));
+    static synchronized boolean wasSearched(long keeperId) {
+        return SEARCHED.get(Math.toIntExact(keeperId));
     }
 
     static void report(Marked part) {
         if (REFILLING.get()) {
             return;
         }
+        // A tracked collection is reported as the JDK class that it replaces.
         Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
         Environment environment = Environment.current();
         if (environment

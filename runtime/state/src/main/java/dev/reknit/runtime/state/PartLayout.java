@@ -67,7 +67,10 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         return object instanceof String ? IGNORED : LAYOUTS.get(object.getClass());
     }
 
-    /** Returns the layout for a walk that copies the internals separately. Only a serialized form then needs them. */
+    /**
+     * Returns this layout without the {@link InternalsCodec}, for a walk that itself copies the objects inside a
+     * library object. The codec stays if the object's serialized form writes those contents.
+     */
     PartLayout forWalk(Object object) {
         return role != Role.UNWOVEN || (object instanceof Serializable && Libraries.writesContents(object.getClass()))
                 ? this
@@ -126,7 +129,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
     }
 
     private static PartLayout ofApplication(Class<?> type) {
-        boolean fixed = type.isRecord() || type.isHidden();
+        boolean isRecordOrLambda = type.isRecord() || type.isHidden();
         // A woven lambda logs its writes, except those to captured arrays if another thread runs it.
         boolean onlyArrays = type.isHidden() && TouchLog.hasBarriers(type);
         List<Field> fields = new ArrayList<>();
@@ -136,7 +139,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
             for (Field field : each.getDeclaredFields()) {
                 if (FollowedFields.isStateOf(type, field)
                         && (!onlyArrays || field.getType().isArray())
-                        && !(fixed && FollowedFields.isValue(field.getType()))
+                        && !(isRecordOrLambda && FollowedFields.isValue(field.getType()))
                         && field.trySetAccessible()) {
                     fields.add(field);
                 }
@@ -145,11 +148,13 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         List<Codec<?, ?>> codecs = new ArrayList<>(ofJdk(each).codecs());
         if (!fields.isEmpty()) {
             codecs.add(new ReflectedFields(fields));
-            if (!fixed && Libraries.hasLibraryState(type)) {
+            if (!isRecordOrLambda && Libraries.hasLibraryState(type)) {
                 codecs.add(InternalsCodec.INSTANCE);
             }
         }
         Role mutable = Marked.class.isAssignableFrom(type) ? Role.WOVEN : Role.UNWOVEN;
-        return codecs.isEmpty() ? IGNORED : new PartLayout(fixed ? Role.HOLDER : mutable, List.copyOf(codecs));
+        return codecs.isEmpty()
+                ? IGNORED
+                : new PartLayout(isRecordOrLambda ? Role.HOLDER : mutable, List.copyOf(codecs));
     }
 }

@@ -46,11 +46,12 @@ final class PartOwners {
 
     private PartOwners() {}
 
+    /** Returns whether any state has ever had an unwoven part. */
     static boolean isUsed() {
         return all != null;
     }
 
-    /** Adds an owner, given as a value that all of its parts share. */
+    /** Adds an owner to a part. Each owner passes the same {@code Owners} instance for all of its parts. */
     static void add(Object part, Owners owner) {
         Map<Object, Owners> known = all;
         (known == null ? create() : known).merge(part, owner, Owners::with);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain UndoLog#pause paused}.
  */
 final class PartWalk implements Codec.References {
-    private final List<StateParts> owners;
+    private final List<StateParts> states;
     private final Depth depth;
     private final Set<Object> covered;
     private final Visitor visitor;
@@ -31,8 +31,10 @@ final class PartWalk implements Codec.References {
     private final Deque<Object> parts = new ArrayDeque<>(4);
 
     private final Deque<Object> others = new ArrayDeque<>(4);
+    /** Whether the object being visited is a part, which makes the objects that it refers to parts too. */
     private boolean inPart;
-    private boolean opaque;
+
+    private boolean foundHiddenSource;
     private long work;
 
     /** Specifies which objects may be written by code that receives a given object. */
@@ -54,8 +56,8 @@ final class PartWalk implements Codec.References {
     }
 
     /** Creates a traversal that does not enter the objects in {@code covered}. */
-    PartWalk(List<StateParts> owners, Depth depth, Set<Object> covered, Visitor visitor) {
-        this.owners = owners;
+    PartWalk(List<StateParts> states, Depth depth, Set<Object> covered, Visitor visitor) {
+        this.states = states;
         this.depth = depth;
         this.covered = covered;
         this.visitor = visitor;
@@ -84,9 +86,10 @@ final class PartWalk implements Codec.References {
 
     /** Returns whether the walk has found a view that hides its source. That source may be any part. */
     boolean isOpaque() {
-        return opaque;
+        return foundHiddenSource;
     }
 
+    /** Excludes unlocked durable objects and the parts of other states; at {@code UNTRACKED}, all marked objects. */
     private boolean isExcluded(Object object) {
         if (!(object instanceof Marked marked)) {
             return false;
@@ -98,29 +101,29 @@ final class PartWalk implements Codec.References {
         if (lock != null && lock.listener() != null) {
             return !lock.isHeldByCurrentThread();
         }
-        return !inPart && StateParts.membership(owners, object) != Membership.PART && Keeper.of(marked) != null;
+        return !inPart && StateParts.membership(states, object) != Membership.PART && Keeper.of(marked) != null;
     }
 
     private void visit(Object object, boolean isStart) {
         PartLayout layout = PartLayout.of(object);
         switch (layout.role()) {
             case IGNORED -> {}
-            case CURSOR -> opaque |= depth == Depth.ALL;
+            case CURSOR -> foundHiddenSource |= depth == Depth.ALL;
             case BUFFER -> visitBuffer((Buffer) object);
             case CONTAINER, HOLDER -> follow(object, layout);
             case MUTABLE, WRAPPER, WOVEN, UNWOVEN -> {
-                Membership membership = inPart ? Membership.PART : StateParts.membership(owners, object);
+                Membership membership = inPart ? Membership.PART : StateParts.membership(states, object);
                 inPart = membership == Membership.PART;
                 boolean isService = !inPart && layout.role() == PartLayout.Role.UNWOVEN;
                 if (!isService && membership != Membership.OUTSIDE) {
                     visitor.visit(object, layout, inPart);
                 }
                 if (layout.role() == PartLayout.Role.WRAPPER && (!inPart || object instanceof KeySetView)) {
-                    owners.get(0).wrappedBy(object).forEach(this::add);
+                    states.get(0).wrappedBy(object).forEach(this::add);
                 } else if (inPart || (depth == Depth.ALL && (isStart || !isService))) {
                     follow(object, layout);
                 } else if (depth == Depth.ALL && KeptParts.mayBeIn(object)) {
-                    addKept(object);
+                    addRetainedParts(object);
                 }
             }
         }
@@ -130,9 +133,9 @@ final class PartWalk implements Codec.References {
      * Adds the parts that a holder has retained. Durable objects are left out: many services refer to them, so each
      * call would copy the whole state.
      */
-    private void addKept(Object holder) {
-        for (Object each : KeptParts.in(holder, owners)) {
-            if (owners.stream().noneMatch(owner -> owner.root() == each)) {
+    private void addRetainedParts(Object holder) {
+        for (Object each : KeptParts.in(holder, states)) {
+            if (states.stream().noneMatch(owner -> owner.root() == each)) {
                 add(each);
             }
         }
@@ -142,7 +145,7 @@ final class PartWalk implements Codec.References {
         if (buffer.hasArray()) {
             add(buffer.array());
         } else {
-            opaque |= !buffer.isDirect() && !buffer.isReadOnly();
+            foundHiddenSource |= !buffer.isDirect() && !buffer.isReadOnly();
         }
     }
 

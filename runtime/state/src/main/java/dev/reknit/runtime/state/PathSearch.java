@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PathSearch implements Codec.References {
     private static final int MAX_SEARCHED = 100_000;
 
-    private final Deque<Reached> ahead = new ArrayDeque<>();
+    private final Deque<Reached> pending = new ArrayDeque<>();
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Object target;
     private @Nullable ObjectPath current;
@@ -29,8 +29,8 @@ final class PathSearch implements Codec.References {
         UndoLog paused = UndoLog.pause();
         try {
             search.reach(root, root.getClass());
-            while (search.found == null && !search.ahead.isEmpty()) {
-                search.visit(search.ahead.remove());
+            while (search.found == null && !search.pending.isEmpty()) {
+                search.visit(search.pending.remove());
             }
         } finally {
             UndoLog.resume(paused);
@@ -63,7 +63,7 @@ final class PathSearch implements Codec.References {
                 && seen.size() < MAX_SEARCHED
                 && !PartLayout.of(object).codecs().isEmpty()
                 && seen.add(object)) {
-            ahead.add(new Reached(object, new ObjectPath(current, step)));
+            pending.add(new Reached(object, new ObjectPath(current, step)));
         }
     }
 

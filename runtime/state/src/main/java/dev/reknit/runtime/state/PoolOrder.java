@@ -107,6 +107,7 @@ public final class PoolOrder {
             log = scope.log();
             return scope;
         } finally {
+            // Releases at once if no scope was opened, and otherwise after the outermost scope.
             releases.forEach(log == null ? Runnable::run : log::afterwards);
         }
     }

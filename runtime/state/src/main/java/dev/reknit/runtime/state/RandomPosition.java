@@ -33,7 +33,7 @@ public record RandomPosition(long seed, boolean waits, int steps) {
     private static final int MAX_STEPS = 1 << 22;
 
     /** The size of the serialized fields: a boolean, a double and a long. One end marker follows them. */
-    private static final int FIELDS = 1 + Double.BYTES + Long.BYTES;
+    private static final int FIELD_BYTES = 1 + Double.BYTES + Long.BYTES;
 
     /**
      * Reads the position of a generator.
@@ -54,23 +54,23 @@ public record RandomPosition(long seed, boolean waits, int steps) {
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }
-        ByteBuffer fields = ByteBuffer.wrap(bytes.toByteArray(), bytes.size() - FIELDS - 1, FIELDS);
+        ByteBuffer fields = ByteBuffer.wrap(bytes.toByteArray(), bytes.size() - FIELD_BYTES - 1, FIELD_BYTES);
         boolean waits = fields.get() != 0;
-        double waiting = fields.getDouble();
+        double pendingGaussian = fields.getDouble();
         long seed = fields.getLong();
-        return waits ? before(waiting, seed) : new RandomPosition(seed, false, 0);
+        return waits ? beforePendingPair(pendingGaussian, seed) : new RandomPosition(seed, false, 0);
     }
 
-    private static RandomPosition before(double waiting, long seed) {
+    private static RandomPosition beforePendingPair(double pendingGaussian, long seed) {
         long at = seed;
         for (int i = 0; i < STEPS_FOR_TWO; i++) {
-            at = back(at);
+            at = previous(at);
         }
         for (int steps = 0; steps <= MAX_STEPS; steps++) {
-            if (second(at) == waiting) {
+            if (secondGaussian(at) == pendingGaussian) {
                 return new RandomPosition(at, true, steps);
             }
-            at = back(at);
+            at = previous(at);
         }
         throw new StateCaptureException(
                 "The state has a java.util.Random that cannot be rewound: an odd number of nextGaussian"
@@ -79,7 +79,7 @@ public record RandomPosition(long seed, boolean waits, int steps) {
                 null);
     }
 
-    private static long back(long seed) {
+    private static long previous(long seed) {
         return (seed - ADDEND) * INVERSE & MASK;
     }
 
@@ -90,29 +90,29 @@ public record RandomPosition(long seed, boolean waits, int steps) {
     /**
      * Returns the second Gaussian number of the pair that follows a seed, or NaN if the polar method rejects the pair.
      */
-    private static double second(long seed) {
+    private static double secondGaussian(long seed) {
         long first = next(seed);
         long second = next(first);
         long third = next(second);
         long fourth = next(third);
-        double one = between(first, second);
-        double other = between(third, fourth);
+        double one = toSignedFraction(first, second);
+        double other = toSignedFraction(third, fourth);
         double square = one * one + other * other;
         return square >= 1 || square == 0 ? Double.NaN : other * StrictMath.sqrt(-2 * StrictMath.log(square) / square);
     }
 
     /** Converts two successive seeds to a number between -1 and 1. */
-    private static double between(long high, long low) {
+    private static double toSignedFraction(long high, long low) {
         return 2 * (((high >>> 22 << 27) + (low >>> 21)) * 0x1.0p-53) - 1;
     }
 
     /** Moves a generator to this position. */
     public void set(Random random) {
-        random.setSeed(seed ^ MULTIPLIER);
+        random.setSeed(seed ^ MULTIPLIER); // Cancels the same XOR within setSeed.
         if (waits) {
-            double first = random.nextGaussian();
+            double unusedFirstOfPair = random.nextGaussian();
             for (int i = 0; i < steps; i++) {
-                int passed = random.nextInt();
+                int unusedStep = random.nextInt();
             }
         }
     }

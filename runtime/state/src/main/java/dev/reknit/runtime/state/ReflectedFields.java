@@ -27,8 +27,9 @@ final class ReflectedFields extends Codec<Object, @Nullable Object[]> {
         return values;
     }
 
+    /** Returns whether all fields still have their saved values. */
     @Override
-    boolean holds(Object object, @Nullable Object[] saved, boolean written) throws IllegalAccessException {
+    boolean holds(Object object, @Nullable Object[] saved, boolean wasRestored) throws IllegalAccessException {
         for (int i = 0; i < fields.length; i++) {
             if (differs(fields[i], object, saved[i])) {
                 return false;

@@ -50,7 +50,10 @@ public interface Residence {
         return false;
     }
 
-    /** Returns whether the application's transaction holds the object, so that its savepoints release the object. */
+    /**
+     * Returns whether the application's transaction holds the object, so that a rollback to an earlier savepoint
+     * releases it.
+     */
     default boolean followsSavepoints() {
         return false;
     }
@@ -68,7 +71,7 @@ public interface Residence {
         return null;
     }
 
-    /** Has the innermost open call, if any, {@linkplain #captureCaches capture} an object that it has just locked. */
+    /** Saves the transient fields of a newly locked object, for a rollback of the innermost open call, if any. */
     @Internal
     static void captureInOpenCall(Residence object) {
         UndoLog log = UndoLog.ofThread();
@@ -114,7 +117,7 @@ public interface Residence {
         /**
          * Notes that changes were rolled back, possibly only those of a nested call or since a savepoint.
          *
-         * @param isIdle tests whether the transaction continues, and no enclosing call has an object as its receiver
+         * @param isIdle true for an object if the transaction continues, and no enclosing call runs on that object
          */
         @Internal
         default void rolledBack(Predicate<Object> isIdle) {}

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RestoreFailure(
         ObjectPath place, String reason, @Nullable Throwable cause, boolean uncertain) {
-    private static final int LISTED = 8;
+    private static final int MAX_LISTED = 8;
 
     /**
      * Creates the failure for a part that could not be restored.
@@ -59,16 +59,16 @@ record RestoreFailure(
      * Attaches a rollback failure to the exception that caused the rollback. The first rollback failure is attached
      * even if that exception already has many suppressed exceptions.
      */
-    static void attach(Throwable failure, Throwable broken) {
+    static void attach(Throwable failure, Throwable rollbackFailure) {
         try {
             for (Throwable each : failure.getSuppressed()) {
                 if (each instanceof StateRestoreException) {
-                    Suppressed.add(failure, broken);
+                    Suppressed.add(failure, rollbackFailure);
                     return;
                 }
             }
-            if (broken != failure) {
-                failure.addSuppressed(broken);
+            if (rollbackFailure != failure) {
+                failure.addSuppressed(rollbackFailure);
             }
         } catch (Throwable full) {
             // There is not even enough memory or stack to attach the failure.
@@ -82,7 +82,7 @@ record RestoreFailure(
     private static String list(List<RestoreFailure> failures, Function<RestoreFailure, String> describe) {
         // Remove duplicates: a part is in the list once for each call that accessed it.
         List<String> all = failures.stream().map(describe).distinct().toList();
-        String listed = all.stream().limit(LISTED).collect(Collectors.joining(", "));
-        return all.size() > LISTED ? listed + " and " + (all.size() - LISTED) + " more" : listed;
+        String listed = all.stream().limit(MAX_LISTED).collect(Collectors.joining(", "));
+        return all.size() > MAX_LISTED ? listed + " and " + (all.size() - MAX_LISTED) + " more" : listed;
     }
 }

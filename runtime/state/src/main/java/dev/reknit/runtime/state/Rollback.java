@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The progress of a rollback: how much was restored, and the failures. One instance is reused for each rollback. */
+/**
+ * Restores the snapshots and {@linkplain Touch touches} of a rollback, repairs hash tables and trees afterwards, and
+ * collects the count of restored objects and the failures. Each undo log reuses one instance.
+ */
 final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
     private static final int MAX_PASSES = 100;
@@ -19,7 +22,7 @@ final class Rollback {
     /** The snapshots that were created for touches, and must not enter the undo log. */
     private final Set<GraphSnapshot> ofTouches = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
-    private final List<Runnable> toLog = new ArrayList<>(0);
+    private final List<Runnable> logAgainTasks = new ArrayList<>(0);
     private final Map<GraphSnapshot, Damaged> damaged = new IdentityHashMap<>(0);
 
     /** All restore failures of a snapshot, and the subset that undoing other log entries cannot fix. */
@@ -50,11 +53,11 @@ final class Rollback {
     /** Restores the snapshot of the current entry. */
     void restore(GraphSnapshot snapshot) {
         snapshots.add(snapshot);
-        restored += snapshot.objects() - 1;
+        restored += snapshot.objects() - 1; // count() adds one more, for the entry.
         List<RestoreFailure> found = snapshot.restore();
         failures.addAll(found);
         if (!found.isEmpty()) {
-            damaged.put(snapshot, new Damaged(found, snapshot.independentDamages()));
+            damaged.put(snapshot, new Damaged(found, snapshot.independentFailures()));
         }
         for (Unsaved each : snapshot.unsaved()) {
             failures.add(RestoreFailure.of(each));
@@ -67,9 +70,9 @@ final class Rollback {
      * @param count the number of touches at the start of the list that are not restored yet
      * @return the number of touches that remain to be restored
      */
-    int restore(List<Touch> touched, int count, int mark) {
+    int restore(List<Touch> touched, int count, int position) {
         int left = count;
-        while (left > 0 && touched.get(left - 1).position >= mark) {
+        while (left > 0 && touched.get(left - 1).position >= position) {
             left--;
         }
         if (left < count) {
@@ -85,7 +88,7 @@ final class Rollback {
     }
 
     /** Rehashes the tables that were restored before their keys. */
-    void settle() {
+    void rehashIfNeeded() {
         if (!damaged.isEmpty()) {
             restoreAgain();
         }
@@ -93,7 +96,7 @@ final class Rollback {
         for (int pass = 0; any && pass < MAX_PASSES; pass++) {
             any = false;
             for (GraphSnapshot each : snapshots) {
-                any |= each.settle();
+                any |= each.rehashIfNeeded();
             }
         }
     }
@@ -108,7 +111,7 @@ final class Rollback {
             GraphSnapshot each = snapshots.get(i);
             Damaged first = damaged.remove(each);
             if (first != null) {
-                List<RestoreFailure> left = each.tablesBut(older).restore();
+                List<RestoreFailure> left = each.dependentExcept(older).restore();
                 failures.removeAll(first.all);
                 failures.addAll(first.lasting);
                 failures.addAll(left);
@@ -130,15 +133,15 @@ final class Rollback {
         snapshots = List.of();
     }
 
-    /** As {@link UndoLog#logAgain}. */
+    /** Schedules a task that logs an undone entry again, because the enclosing scope still needs it. */
     void logAgain(Runnable task) {
-        toLog.add(task);
+        logAgainTasks.add(task);
     }
 
     /** Runs the tasks of {@link #logAgain}, starting with that of the oldest entry. */
-    void runLogging() {
-        while (!toLog.isEmpty()) {
-            toLog.remove(toLog.size() - 1).run();
+    void runLogAgainTasks() {
+        while (!logAgainTasks.isEmpty()) {
+            logAgainTasks.remove(logAgainTasks.size() - 1).run();
         }
     }
 

@@ -20,7 +20,10 @@ final class RollbackCheck {
         this.scope = scope;
     }
 
-    /** Copies the state to verify. Enclosing scopes also check a newly locked durable object, which stays locked. */
+    /**
+     * Copies the state that a rollback must restore. If this call is the first of a transaction to lock a durable
+     * receiver, the enclosing scopes get its copy too: the object stays locked, so their rollbacks must restore it.
+     */
     void expect(CheckpointPlan plan, @Nullable Object @Nullable [] arguments, boolean isAtomic) {
         Object self = scope.receiver();
         if (self != null) {

@@ -11,7 +11,7 @@ final class Saved<T, S> {
     private final T object;
     private final S contents;
     private final ObjectPath place;
-    private boolean written;
+    private boolean wasRestored;
     private @Nullable Throwable failure;
 
     Saved(Codec<T, S> codec, T object, S contents, ObjectPath place) {
@@ -43,8 +43,9 @@ final class Saved<T, S> {
         return place;
     }
 
-    boolean asksOthers() {
-        return codec.asksOthers();
+    /** Returns whether comparing or restoring uses other objects, as a hash table uses its keys. */
+    boolean dependsOnOthers() {
+        return codec.dependsOnOthers();
     }
 
     /** Returns the last failure, or null. */
@@ -57,10 +58,10 @@ final class Saved<T, S> {
         return object;
     }
 
-    /** Whether the object has the saved contents. */
-    boolean holds() {
+    /** Returns whether the object has the saved contents; false if the comparison throws. */
+    boolean isUnchanged() {
         try {
-            return codec.holds(object, contents, written);
+            return codec.holds(object, contents, wasRestored);
         } catch (Throwable unknown) {
             failure = unknown;
             return false;
@@ -79,19 +80,19 @@ final class Saved<T, S> {
     }
 
     /** Rehashes a table if necessary, and returns whether it was rehashed. */
-    boolean settle() {
+    boolean rehashIfNeeded() {
         try {
-            return codec.settle(object);
+            return codec.rehashIfNeeded(object);
         } catch (Throwable unknown) {
             failure = unknown;
             return false;
         }
     }
 
-    /** Restores the contents. */
+    /** Restores the contents. An exception is kept as the {@link #failure()}. */
     void write() {
         try {
-            written = true;
+            wasRestored = true;
             failure = null;
             codec.write(object, contents);
         } catch (Throwable stopped) {

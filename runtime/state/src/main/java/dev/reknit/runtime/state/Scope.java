@@ -46,8 +46,8 @@ public abstract class Scope {
     public abstract void failed(Throwable failure);
 
     /**
-     * Rolls back the changes of a trial call, without publishing an event, and ends the scope. Returns whether
-     * everything was restored.
+     * Rolls back the changes of a call that ran only as a trial, without publishing an event, and ends the scope.
+     * Returns whether everything was restored.
      */
     public boolean rollBack() {
         failed(new IllegalStateException("the changes were a trial"));

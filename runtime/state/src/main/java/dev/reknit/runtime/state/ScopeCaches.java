@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * it. So each {@link Scope} captures these fields when it first sees the object.
  */
 final class ScopeCaches {
+    /** For each object, the task that restores its transient fields; null if there is none. */
     private @Nullable Map<Residence, Runnable> captured;
 
     void capture(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
@@ -48,6 +49,7 @@ final class ScopeCaches {
         captured = null;
     }
 
+    /** Passes the tasks to the enclosing scope, which prefers its own, older ones. */
     void end(@Nullable ScopeCaches enclosing) {
         Map<Residence, Runnable> own = captured;
         captured = null;

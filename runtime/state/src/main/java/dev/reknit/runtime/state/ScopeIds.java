@@ -14,7 +14,7 @@ final class ScopeIds {
     private static final long MAX_IDS = 1L << 40;
     private static final AtomicLong NEXT = new AtomicLong(1);
 
-    /** The start of this thread's current range of numbers, which ends before {@code limit}. */
+    /** The start of this thread's current range of epochs, which ends before {@code limit}. */
     private long first;
 
     private long next;
@@ -24,8 +24,8 @@ final class ScopeIds {
     private final List<Range> usedUp = new ArrayList<>(0);
 
     private record Range(long first, long limit) {
-        boolean has(long number) {
-            return number >= first && number < limit;
+        boolean has(long epoch) {
+            return epoch >= first && epoch < limit;
         }
     }
 
@@ -45,7 +45,7 @@ final class ScopeIds {
         return next++;
     }
 
-    /** Returns a number that changes with each new scope. */
+    /** Returns a value that changes with each new scope. */
     long peek() {
         return next;
     }
@@ -60,21 +60,21 @@ final class ScopeIds {
         limit = first + count;
     }
 
-    /** Returns whether a number lies in a range that this thread has used since its outermost scope opened. */
-    boolean isOwn(long number) {
-        if (number >= first && number < limit) {
+    /** Returns whether an epoch lies in a range that this thread has used since its outermost scope opened. */
+    boolean isOwn(long epoch) {
+        if (epoch >= first && epoch < limit) {
             return true;
         }
         for (int i = usedUp.size() - 1; i >= 0; i--) {
-            if (usedUp.get(i).has(number)) {
+            if (usedUp.get(i).has(epoch)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Returns whether a number is the epoch of an open scope, or of a scope that this thread opened within it. */
-    boolean isWithin(long scope, long number) {
-        return number == scope || (number > scope && isOwn(number));
+    /** Returns whether an epoch is that of the given open scope, or of a scope that this thread opened within it. */
+    boolean isWithin(long scopeEpoch, long epoch) {
+        return epoch == scopeEpoch || (epoch > scopeEpoch && isOwn(epoch));
     }
 }

@@ -10,15 +10,18 @@ final class ScopeSavepoint implements UndoPoint {
     private final UndoLog log;
     private final HeldLocks unit;
     private final int depth;
-    private final int locks;
+    private final int locksBefore;
 
-    /** Changes when a call begins or ends, and when an object is saved or passed to code without barriers. */
+    /**
+     * A value that shows whether a transaction has done anything between two moments. It changes when a call begins or
+     * ends, and when an object is logged or passed to code without barriers.
+     */
     private record Progress(long scopes, long innermost, int entries, int touches) {}
 
     private ScopeSavepoint(UndoLog log, HeldLocks unit) {
         this.log = log;
         this.unit = unit;
-        this.locks = unit.lockCount();
+        this.locksBefore = unit.lockCount();
         this.depth = log.depth();
     }
 
@@ -37,7 +40,7 @@ final class ScopeSavepoint implements UndoPoint {
     }
 
     /** Returns whether all open scopes from a depth on are savepoints. */
-    static boolean areAllFrom(UndoLog log, int depth) {
+    static boolean areAllSavepointsFrom(UndoLog log, int depth) {
         for (int i = log.depth() - 1; i >= depth; i--) {
             if (log.scope(i).savepoint() == null) {
                 return false;
@@ -52,7 +55,7 @@ final class ScopeSavepoint implements UndoPoint {
     }
 
     private boolean canEnd() {
-        return UndoLog.current() == log && isOpen() && areAllFrom(log, depth);
+        return UndoLog.current() == log && isOpen() && areAllSavepointsFrom(log, depth);
     }
 
     @Override
@@ -61,13 +64,14 @@ final class ScopeSavepoint implements UndoPoint {
             return false;
         }
         int start = log.scope(depth).start();
-        boolean releases = unit.hasSharedFrom(locks);
-        if (!log.scope(depth).rollBack(!releases)) {
+        // The database releases the rows locked since the savepoint, so objects of a shared store are unlocked too.
+        boolean releasesLocks = unit.hasSharedFrom(locksBefore);
+        if (!log.scope(depth).rollBack(/* handsOver= */ !releasesLocks)) {
             return false;
         }
-        // An entry that the rollback has logged again still needs the locks.
-        if (releases && log.mark() == start) {
-            unit.releaseSharedFrom(locks);
+        // If the log is longer, the rollback has left entries for the enclosing scope, which still need the locks.
+        if (releasesLocks && log.mark() == start) {
+            unit.releaseSharedFrom(locksBefore);
         }
         return true;
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ScopeSlot {
     private static final int COUNT = 1 << 10;
     private static final ScopeSlot[] ALL = new ScopeSlot[COUNT];
-    private static final VarHandle PLACE = MethodHandles.arrayElementVarHandle(ScopeSlot[].class);
+    private static final VarHandle POSITION = MethodHandles.arrayElementVarHandle(ScopeSlot[].class);
 
     /**
      * The distance between the flags of consecutive threads: more than a cache line. It is odd, so threads that share a
@@ -32,9 +32,9 @@ final class ScopeSlot {
     private static final int FLAG_COUNT = 1 << Character.SIZE;
     private static final byte[] FLAGS = new byte[FLAG_COUNT];
     private static final VarHandle FLAG = MethodHandles.arrayElementVarHandle(byte[].class);
-    private static final byte DOWN = 0;
-    private static final byte UP = 1;
-    private static final byte UP_FOR_EVER = 2;
+    private static final byte CLEAR = 0;
+    private static final byte SET = 1;
+    private static final byte SET_FOREVER = 2;
 
     /**
      * The number of lookups without a log after which the flag is cleared. That many lookups cost about as much as
@@ -46,7 +46,7 @@ final class ScopeSlot {
     private static final ScopeSlot FREE = new ScopeSlot(null);
 
     /** Marks a position on which threads have collided. */
-    private static final ScopeSlot SHARED = new ScopeSlot(null);
+    private static final ScopeSlot COLLIDED = new ScopeSlot(null);
 
     static {
         Arrays.fill(ALL, FREE);
@@ -77,19 +77,19 @@ final class ScopeSlot {
         return new ScopeSlot(null);
     }
 
-    /** Claims this thread's table position, or marks it as shared if another live thread has it. */
+    /** Claims this thread's table position, or marks it as collided if another live thread has it. */
     void enter() {
         Thread self = Objects.requireNonNull(thread);
-        int place = place(self);
+        int position = position(self);
         while (true) {
-            ScopeSlot there = (ScopeSlot) PLACE.getVolatile(ALL, place);
+            ScopeSlot there = (ScopeSlot) POSITION.getVolatile(ALL, position);
             Thread owner = there.thread;
-            boolean isFree = there != SHARED && (owner == null || owner == self || !owner.isAlive());
-            if (PLACE.compareAndSet(ALL, place, there, isFree ? this : SHARED)) {
+            boolean isFree = there != COLLIDED && (owner == null || owner == self || !owner.isAlive());
+            if (POSITION.compareAndSet(ALL, position, there, isFree ? this : COLLIDED)) {
                 if (isFree) {
-                    raise();
+                    setFlag();
                 } else {
-                    FLAG.setVolatile(FLAGS, flag(self), UP_FOR_EVER);
+                    FLAG.setVolatile(FLAGS, flagIndex(self), SET_FOREVER);
                 }
                 return;
             }
@@ -98,14 +98,14 @@ final class ScopeSlot {
 
     /** Sets the flag, before this thread opens a scope. */
     void opening() {
-        raise();
+        setFlag();
         patience = 0;
     }
 
-    private static void raise() {
-        int flag = flag(Thread.currentThread());
-        if (FLAGS[flag] == DOWN) {
-            boolean unused = FLAG.compareAndSet(FLAGS, flag, DOWN, UP);
+    private static void setFlag() {
+        int flag = flagIndex(Thread.currentThread());
+        if (FLAGS[flag] == CLEAR) {
+            boolean unused = FLAG.compareAndSet(FLAGS, flag, CLEAR, SET);
         }
     }
 
@@ -117,38 +117,38 @@ final class ScopeSlot {
     @SuppressWarnings("DuplicateBranches")
     static int flag() {
         Thread thread = Thread.currentThread();
-        return thread.getClass() == Thread.class ? FLAGS[flag(thread)] : FLAGS[flag(thread)];
+        return thread.getClass() == Thread.class ? FLAGS[flagIndex(thread)] : FLAGS[flagIndex(thread)];
     }
 
     /** Returns this thread's log, or null if it is in no scope. */
     static @Nullable UndoLog current() {
         Thread thread = Thread.currentThread();
-        return FLAGS[flag(thread)] == DOWN ? null : find(thread);
+        return FLAGS[flagIndex(thread)] == CLEAR ? null : find(thread);
     }
 
     private static @Nullable UndoLog find(Thread thread) {
-        ScopeSlot slot = ALL[place(thread)];
+        ScopeSlot slot = ALL[position(thread)];
         if (slot.thread != thread) {
-            return slot == SHARED ? UndoLog.ofLocals() : null;
+            return slot == COLLIDED ? UndoLog.ofThreadLocal() : null;
         }
         UndoLog log = slot.active;
         if (log == null && slot.patience > 0 && --slot.patience == 0) {
-            boolean unused = FLAG.compareAndSet(FLAGS, flag(thread), UP, DOWN);
+            boolean unused = FLAG.compareAndSet(FLAGS, flagIndex(thread), SET, CLEAR);
         }
         return log;
     }
 
     /** Returns another thread's log; null if that thread is in no scope, or shares its table position. */
     static @Nullable UndoLog of(Thread thread) {
-        ScopeSlot slot = (ScopeSlot) PLACE.getVolatile(ALL, place(thread));
+        ScopeSlot slot = (ScopeSlot) POSITION.getVolatile(ALL, position(thread));
         return slot.thread == thread ? slot.active : null;
     }
 
-    private static int flag(Thread thread) {
+    private static int flagIndex(Thread thread) {
         return (int) (thread.getId() * STRIDE & (FLAG_COUNT - 1));
     }
 
-    private static int place(Thread thread) {
+    private static int position(Thread thread) {
         return (int) thread.getId() & (COUNT - 1);
     }
 }

@@ -14,22 +14,26 @@ import org.jspecify.annotations.Nullable;
  * The copies that one checkpointed call has made of objects before passing them to code that does not log its writes.
  * Each copy is a {@link Touch}; {@link Touches} explains the mechanism. A commit compares the objects with them, and a
  * rollback restores them. There is one current touch for each object, ordered by their positions in the undo log.
+ *
+ * <p>To <i>report</i> a touch is to append an entry for its object to the undo log, where the commit finds it. A touch
+ * is <i>certain</i> if its object is known to be a part. It is <i>stale</i> if it was made without the owner's lock,
+ * and another call may have changed the object since.
  */
 final class ScopeTouches {
     private final UndoLog log;
     private final List<Touch> all = new ArrayList<>(4);
     private final Map<Object, Touch> byObject = new IdentityHashMap<>(4);
 
-    /** The touches that have {@linkplain Touch#recent recent} contents. */
+    /** The touches of the objects that were passed on since the last nested journaled call. */
     private final List<Touch> recent = new ArrayList<>(4);
 
     /**
-     * The objects seen by a traversal of the entire state of each locked durable object; {@code coveredOwners} is the
-     * number of those durable objects. Later traversals stop at these objects.
+     * The objects seen by a traversal of the entire state of each locked durable object; {@code coveredStateCount} is
+     * the number of those durable objects. Later traversals stop at these objects.
      */
     private Set<Object> covered = Set.of();
 
-    private int coveredOwners;
+    private int coveredStateCount;
     private long work;
     private @Nullable Wrappers wrappers;
 
@@ -53,20 +57,20 @@ final class ScopeTouches {
         if (touch == null) {
             touch = new Touch(object, layout, certain, log.mark());
             append(touch);
-            return watch(touch, touch.before);
+            return setRecent(touch, touch.before);
         }
         touch.certain |= certain;
-        return touch.recent == null && watch(touch, touch.now());
+        return touch.recent == null && setRecent(touch, touch.now());
     }
 
     /** Copies a part of a durable object that is not locked, unless it has a copy. */
     void addUnlocked(Object part, PartLayout layout, UnlockedUse use) {
         if (!contains(part)) {
             use.add(part);
-            Touch touch = new Touch(part, layout, true, log.mark());
+            Touch touch = new Touch(part, layout, /* certain= */ true, log.mark());
             touch.unlocked = use;
             append(touch);
-            watch(touch, touch.before);
+            setRecent(touch, touch.before);
         }
     }
 
@@ -97,22 +101,22 @@ final class ScopeTouches {
         byObject.put(touch.object, touch);
     }
 
-    private boolean watch(Touch touch, List<Saved<?, ?>> contents) {
+    private boolean setRecent(Touch touch, List<Saved<?, ?>> contents) {
         touch.recent = contents;
         return recent.add(touch);
     }
 
-    Set<Object> covered(int owners) {
-        return owners == coveredOwners ? covered : Set.of();
+    Set<Object> covered(int stateCount) {
+        return stateCount == coveredStateCount ? covered : Set.of();
     }
 
-    void cover(Set<Object> seen, int owners) {
+    void cover(Set<Object> seen, int stateCount) {
         covered = seen;
-        coveredOwners = owners;
+        coveredStateCount = stateCount;
     }
 
     /** Adds to the number of references that this scope's traversals have followed, and returns the total. */
-    long spend(long more) {
+    long addWork(long more) {
         work += more;
         return work;
     }
@@ -205,7 +209,7 @@ final class ScopeTouches {
             own.certain |= each.certain;
             own.reported |= each.reported;
             if (own.recent == null && contents != null) {
-                watch(own, contents);
+                setRecent(own, contents);
             }
         }
     }

@@ -26,27 +26,28 @@ final class Sharers {
 
     private Sharers() {}
 
-    static void add(Object object, long keeper, long claim) {
+    static void add(Object object, long keeperId, long claim) {
         Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, any -> new HashMap<>(2)));
-        if (claims.put(keeper, claim) == null && Integer.bitCount(claims.size()) == 1) {
-            // Drop the claims of keepers that are no longer open, since an object may outlive many keepers.
+        if (claims.put(keeperId, claim) == null && Integer.bitCount(claims.size()) == 1) {
+            // Drop the claims of keepers that are no longer open, since an object may outlive many keepers. Doing so
+            // only when the size is a power of two spreads the cost.
             claims.keySet().removeIf(each -> Keeper.open(each) == null);
         }
     }
 
     /** Returns a keeper's claim on an object, or 0 if it has none. */
-    static long claim(Object object, long keeper) {
+    static long claim(Object object, long keeperId) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
-        return claims == null ? 0 : claims.getOrDefault(keeper, 0L);
+        return claims == null ? 0 : claims.getOrDefault(keeperId, 0L);
     }
 
     /** Removes a claim, and returns whether others remain. */
-    static boolean remove(Object object, long keeper) {
+    static boolean remove(Object object, long keeperId) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         if (claims == null) {
             return false;
         }
-        claims.remove(keeper);
+        claims.remove(keeperId);
         if (claims.isEmpty()) {
             CLAIMS.invalidate(object);
         }

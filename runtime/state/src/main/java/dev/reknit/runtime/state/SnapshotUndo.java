@@ -3,7 +3,10 @@ package dev.reknit.runtime.state;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Undoes an entry that holds a {@link GraphSnapshot}. */
+/**
+ * Undoes an {@link UndoLog} entry whose only value is a {@link GraphSnapshot}: a copy of objects that cannot log their
+ * own changes, such as dates. Undoing writes the copied contents back into those objects.
+ */
 final class SnapshotUndo extends Undo {
     static final Undo SNAPSHOT = new SnapshotUndo();
 
@@ -11,23 +14,26 @@ final class SnapshotUndo extends Undo {
 
     @Override
     protected void undo(UndoLog log) {
-        log.rollback().restore(snapshot(log));
+        log.rollback().restore(readSnapshot(log));
     }
 
-    private static GraphSnapshot snapshot(UndoLog log) {
+    private static GraphSnapshot readSnapshot(UndoLog log) {
         return (GraphSnapshot) Objects.requireNonNull(log.takeReference());
     }
 
+    /** When a nested call succeeds, its snapshot can be dropped if the enclosing call has older copies. */
     @Override
-    boolean isNeedless(UndoLog log, LogScope ending) {
-        return ending.hasOuter(snapshot(log));
+    boolean isRedundant(UndoLog log, LogScope ending) {
+        return ending.enclosingScopeHasCopied(readSnapshot(log));
     }
 
+    /** Snapshots are in neither of the hashes that compare a replayed call with the original. */
     @Override
     protected boolean isIn(Digested which) {
         return false;
     }
 
+    /** Returns the entry's only reference, the snapshot, which lists the objects that may have changed. */
     @Override
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         return first;

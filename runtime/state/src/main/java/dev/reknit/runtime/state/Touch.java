@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Touch {
     /** Copying this many primitives takes as long as copying one reference. */
-    private static final int PRIMITIVES = 100;
+    private static final int PRIMITIVES_PER_REFERENCE = 100;
 
     final Object object;
 
@@ -26,8 +26,8 @@ final class Touch {
     boolean certain;
 
     /**
-     * Whether a change of the object was reported. A checkpoint may contain that change, so restoring the old contents
-     * counts as a change too.
+     * Whether the undo log has an entry that announces a change of the object. A checkpoint may contain that change, so
+     * restoring the old contents counts as a change too.
      */
     boolean reported;
 
@@ -35,8 +35,8 @@ final class Touch {
     List<Saved<?, ?>> before;
 
     /**
-     * The object's contents when it was first touched after the scope's last journaled call; null if it has not been
-     * touched since that call.
+     * The object's contents when it was first touched after the last journaled call nested in this scope; null if it
+     * has not been touched since that call.
      */
     @Nullable
     List<Saved<?, ?>> recent;
@@ -45,9 +45,10 @@ final class Touch {
     @Nullable
     UnlockedUse unlocked;
 
+    /** The object's mark when it was copied. It and the next two fields serve {@link #restoreIdentity}. */
     private final long mark;
 
-    /** The result of {@link Keeper#callersClaim} when the object was touched. */
+    /** If the object has sharers, the id of this call's keeper and its number for the object; otherwise 0. */
     private final long claim;
 
     private final @Nullable InstanceLock lock;
@@ -105,13 +106,13 @@ final class Touch {
     /** The cost of copying an object, in references. */
     static int size(Object object) {
         if (object.getClass().isArray()) {
-            return Array.getLength(object) / (object instanceof Object[] ? 1 : PRIMITIVES);
+            return Array.getLength(object) / (object instanceof Object[] ? 1 : PRIMITIVES_PER_REFERENCE);
         }
         if (!TypeRules.isJdk(object.getClass())) {
             return 1;
         }
         if (object instanceof CharSequence text) {
-            return text.length() / PRIMITIVES;
+            return text.length() / PRIMITIVES_PER_REFERENCE;
         }
         return object instanceof Collection<?> all ? all.size() : object instanceof Map<?, ?> map ? map.size() : 1;
     }
@@ -146,7 +147,7 @@ final class Touch {
 
     static boolean differs(List<Saved<?, ?>> contents) {
         for (int i = 0; i < contents.size(); i++) {
-            if (!contents.get(i).holds()) {
+            if (!contents.get(i).isUnchanged()) {
                 return true;
             }
         }

@@ -20,15 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hooks that woven code calls before it passes an object to code that does not log its writes, such as a library or
- * reflection. They copy the {@linkplain dev.reknit.runtime.state parts} of durable objects that this code could change.
- * Each takes the thread's log, and does nothing if that is null. {@link Touches} describes the mechanism.
+ * reflection. They copy the {@linkplain dev.reknit.runtime.state parts} of durable objects that this code could change,
+ * which is called <i>touching</i> them. Each takes the thread's log, and does nothing if that is null. {@link Touches}
+ * describes the mechanism.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 @SuppressWarnings(
         "overloads") // The overloads are not ambiguous for woven code, which selects a method by its descriptor.
 public final class TouchLog {
-    /** The field that marks a class whose code has these barriers. */
+    /** The field that marks a class whose code calls these hooks, its <i>barriers</i>. */
     private static final String MARKER = "reknit$touches";
 
     private static final ClassValue<Boolean> HAS_BARRIERS = new ClassValue<>() {
@@ -142,24 +143,24 @@ public final class TouchLog {
      * function that has its own barriers is not wrapped.
      */
     public static <T> @Nullable Consumer<T> callback(@Nullable Consumer<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.accept(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.accept(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T, U> @Nullable BiConsumer<T, U> callback(@Nullable BiConsumer<T, U> code, @Nullable UndoLog log) {
         return code == null || !needsWrapper(code, log)
                 ? code
-                : (first, second) -> code.accept(passed(first), passed(second));
+                : (first, second) -> code.accept(touched(first), touched(second));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T, R> @Nullable Function<T, R> callback(@Nullable Function<T, R> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.apply(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.apply(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable UnaryOperator<T> callback(@Nullable UnaryOperator<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.apply(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.apply(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
@@ -167,35 +168,35 @@ public final class TouchLog {
             @Nullable BiFunction<T, U, R> code, @Nullable UndoLog log) {
         return code == null || !needsWrapper(code, log)
                 ? code
-                : (first, second) -> code.apply(passed(first), passed(second));
+                : (first, second) -> code.apply(touched(first), touched(second));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable BinaryOperator<T> callback(@Nullable BinaryOperator<T> code, @Nullable UndoLog log) {
         return code == null || !needsWrapper(code, log)
                 ? code
-                : (first, second) -> code.apply(passed(first), passed(second));
+                : (first, second) -> code.apply(touched(first), touched(second));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable Predicate<T> callback(@Nullable Predicate<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.test(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.test(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable ToIntFunction<T> callback(@Nullable ToIntFunction<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsInt(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsInt(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable ToLongFunction<T> callback(@Nullable ToLongFunction<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsLong(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsLong(touched(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable ToDoubleFunction<T> callback(
             @Nullable ToDoubleFunction<T> code, @Nullable UndoLog log) {
-        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsDouble(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsDouble(touched(each));
     }
 
     /**
@@ -213,6 +214,7 @@ public final class TouchLog {
         };
     }
 
+    /** Also touches the function itself, since it is about to be called. */
     private static boolean needsWrapper(Object code, @Nullable UndoLog log) {
         calling(code, log);
         return log != null && !hasBarriers(code) && code != Function.identity();
@@ -222,8 +224,8 @@ public final class TouchLog {
      * Touches an argument and returns it. The log is looked up each time, since a stream may run later or on another
      * thread.
      */
-    private static <T> T passed(T argument) {
-        passing(argument, null, UndoLog.current());
+    private static <T> T touched(T argument) {
+        passing(argument, /* callee= */ null, UndoLog.current());
         return argument;
     }
 }

@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class TouchUndo extends Undo {
     static final Undo PART = new TouchUndo();
+    /** For an object that is not known to belong to the state of a durable object. */
     static final Undo POSSIBLE_PART = new TouchUndo();
 
     private TouchUndo() {}
 
     static void append(Touch touch, UndoLog log) {
-        log.begin(1, 0);
+        log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(touch.object);
         log.end(touch.certain ? PART : POSSIBLE_PART);
         touch.reported = true;
@@ -23,11 +24,13 @@ final class TouchUndo extends Undo {
     @Override
     protected void undo(UndoLog log) {}
 
+    /** These entries are in neither of the hashes that compare a replayed call with the original. */
     @Override
     protected boolean isIn(Digested which) {
         return false;
     }
 
+    /** Returns the entry's only reference, the changed object. */
     @Override
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         return first;

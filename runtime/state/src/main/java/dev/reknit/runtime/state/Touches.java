@@ -39,21 +39,24 @@ final class Touches {
 
     private final UndoLog log;
 
-    /** A ring buffer of the objects that were most recently created or copied in the epoch {@link #skippedIn}. */
+    /**
+     * A ring buffer of the objects that were most recently created or copied in the scope whose id is {@link
+     * #skippedEpoch}.
+     */
     private final @Nullable Object[] skipped = new @Nullable Object[4];
 
     /**
-     * The unwoven receivers whose retained parts were copied in the epoch {@code skippedIn}; null if there are none.
+     * The unwoven receivers whose retained parts were copied in the epoch {@code skippedEpoch}; null if there are none.
      */
     private @Nullable Set<Object> searched;
 
-    private long skippedIn;
+    private long skippedEpoch;
     private int nextSkipped;
 
     /** The locked durable objects, as of the last touch. */
-    private final List<StateParts> owners = new ArrayList<>(0);
+    private final List<StateParts> lockedStates = new ArrayList<>(0);
 
-    private final Consumer<InstanceLock> addOwner = lock -> addOwner(lock.listener());
+    private final Consumer<InstanceLock> addLockedState = lock -> addLockedState(lock.listener());
 
     /** Identifies the outermost call; null until it has touched something. */
     private @Nullable Object call;
@@ -62,7 +65,7 @@ final class Touches {
     private boolean forked;
 
     /** How much the current touch has copied. */
-    private long copied;
+    private long copyCost;
 
     Touches(UndoLog log) {
         this.log = log;
@@ -70,14 +73,14 @@ final class Touches {
 
     /** Notes that an object needs no copy in the innermost scope. */
     void skip(Object object) {
-        enterEpoch();
+        resetIfNewEpoch();
         skipped[nextSkipped++ & (skipped.length - 1)] = object;
     }
 
-    private void enterEpoch() {
-        if (skippedIn != log.epoch()) {
+    private void resetIfNewEpoch() {
+        if (skippedEpoch != log.epoch()) {
             clearSkipped();
-            skippedIn = log.epoch();
+            skippedEpoch = log.epoch();
         }
     }
 
@@ -89,7 +92,7 @@ final class Touches {
     private boolean isSkipped(Object object) {
         for (Object each : skipped) {
             if (each == object) {
-                return skippedIn == log.epoch();
+                return skippedEpoch == log.epoch();
             }
         }
         return false;
@@ -105,6 +108,7 @@ final class Touches {
         return object instanceof Buffer buffer && buffer.hasArray() ? buffer.array() : object;
     }
 
+    /** Copies the parts that code without barriers could change, to the given depth, if it receives the target. */
     void touch(Object target, Depth depth) {
         Object object = storage(target);
         if (depth == Depth.OBJECT && isSkipped(object)) {
@@ -120,7 +124,7 @@ final class Touches {
         boolean isWhole = depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
         if ((depth == Depth.OBJECT || isWhole) && (isCopied(scope, object) || scope.hasTouched(object))) {
             skip(object);
-        } else if (findOwners() && mayLeadToPart(object, role, depth)) {
+        } else if (findLockedStates() && mayLeadToPart(object, role, depth)) {
             UndoLog paused = UndoLog.pause();
             try {
                 walk(scope, object, isWhole ? Depth.UNTRACKED : depth);
@@ -138,7 +142,7 @@ final class Touches {
         Object outer = Libraries.outerOf(view);
         if (outer != null
                 && (log.scope(log.depth() - 1).hasCopied(outer)
-                        || (findOwners() && StateParts.isKnown(owners, outer)))) {
+                        || (findLockedStates() && StateParts.isKnown(lockedStates, outer)))) {
             log.copy(view);
         } else {
             touchKept(view);
@@ -149,14 +153,15 @@ final class Touches {
      * Copies an unmarked part of a durable object that this atomic or journaled call has not locked, so that the commit
      * finds its change.
      *
-     * @param unwraps whether the object may instead be a collection or another {@linkplain Wrappers wrapper} of such parts
+     * @param unwraps whether the object may instead be a collection or another {@linkplain Wrappers wrapper} of such
+     *     parts
      */
     void touchUnlocked(@Nullable Object object, boolean unwraps) {
         if (!PartOwners.isUsed()
                 || object == null
                 || !Wrappers.mayHoldUntracked(object)
-                || !(findOwners() || log.unit() != null)
-                || StateParts.isKnown(owners, object)
+                || !(findLockedStates() || log.unit() != null)
+                || StateParts.isKnown(lockedStates, object)
                 || isInJournaledCall()) {
             return;
         }
@@ -184,9 +189,9 @@ final class Touches {
                         Depth.UNTRACKED,
                         Set.of(),
                         (part, layout, certain) -> scope.touches().addUnlocked(part, layout.forWalk(part), use));
-                walk.from(object, true);
+                walk.from(object, /* isPart= */ true);
                 if (walk.work() >= EXPENSIVE) {
-                    use.owner().reportExpensive(place(), walk.work());
+                    use.owner().reportExpensive(callerFrame(), walk.work());
                 }
             } catch (StateCaptureException changing) {
                 // Another thread is changing the part. A call that only reads it must not fail for that.
@@ -199,15 +204,15 @@ final class Touches {
     /** Copies the parts to which an unwoven object or class has retained references. */
     void touchKept(Object holder) {
         if (!KeptParts.mayBeIn(holder)
-                || !findOwners()
-                || StateParts.isKnown(owners, holder)
+                || !findLockedStates()
+                || StateParts.isKnown(lockedStates, holder)
                 || !isFirstSearch(holder)) {
             return;
         }
         List<Object> parts;
         UndoLog paused = UndoLog.pause();
         try {
-            parts = KeptParts.in(holder, owners);
+            parts = KeptParts.in(holder, lockedStates);
         } finally {
             UndoLog.resume(paused);
         }
@@ -215,7 +220,7 @@ final class Touches {
             touch(each, Depth.OBJECT);
         }
         if (parts.size() >= EXPENSIVE) {
-            owners.get(0).reportExpensive(place(), parts.size());
+            lockedStates.get(0).reportExpensive(callerFrame(), parts.size());
         }
     }
 
@@ -228,7 +233,7 @@ final class Touches {
     }
 
     private boolean isFirstSearch(Object holder) {
-        enterEpoch();
+        resetIfNewEpoch();
         if (searched == null) {
             searched = Collections.newSetFromMap(new IdentityHashMap<>(2));
         }
@@ -247,10 +252,11 @@ final class Touches {
 
     /** Notes that the call may change any part without a touch. */
     void compareAllAtCommit() {
-        if (findOwners()) {
-            for (StateParts each : owners) {
+        if (findLockedStates()) {
+            for (StateParts each : lockedStates) {
+                // markJoined requests the full comparison, and returns true the first time.
                 if (each.markJoined() && each.size() >= EXPENSIVE) {
-                    each.reportExpensive(place(), each.size());
+                    each.reportExpensive(callerFrame(), each.size());
                 }
             }
         }
@@ -261,7 +267,7 @@ final class Touches {
         if (depth == Depth.ALL || (role != Role.MUTABLE && role != Role.UNWOVEN)) {
             return true;
         }
-        Membership membership = StateParts.membership(owners, object);
+        Membership membership = StateParts.membership(lockedStates, object);
         return membership == Membership.PART || (membership == Membership.UNKNOWN && role == Role.MUTABLE);
     }
 
@@ -270,42 +276,42 @@ final class Touches {
         if (object instanceof Marked || !scope.hasCopied(object)) {
             return false;
         }
-        log.interim().metAgain(object);
+        log.interim().accessedAgain(object);
         return true;
     }
 
     private void walk(LogScope scope, Object object, Depth depth) {
         ScopeTouches touches = scope.touches();
-        Set<Object> covered = touches.covered(owners.size());
-        copied = 0;
+        Set<Object> covered = touches.covered(lockedStates.size());
+        copyCost = 0;
         PartWalk.Visitor copy = (part, layout, certain) -> {
             if (!isCopied(scope, part) && touches.add(part, layout, certain)) {
-                copied += Touch.size(part);
+                copyCost += Touch.size(part);
                 if (!certain && (part == object || depth == Depth.OBJECT)) {
                     charge(scope, part);
                 }
             }
         };
-        PartWalk walk = new PartWalk(owners, depth, covered, copy);
-        walk.from(object, false);
+        PartWalk walk = new PartWalk(lockedStates, depth, covered, copy);
+        walk.from(object, /* isPart= */ false);
         long work = walk.work();
         if (covered.isEmpty()) {
-            if (depth == Depth.ALL && hasSeenOwners(walk)) {
-                touches.cover(walk.seen(), owners.size());
-            } else if (walk.isOpaque() || (depth == Depth.ALL && exceedsState(touches.spend(work) - work))) {
-                PartWalk whole = new PartWalk(owners, Depth.ALL, covered, copy);
-                owners.forEach(each -> whole.from(each.root(), true));
-                touches.cover(whole.seen(), owners.size());
+            if (depth == Depth.ALL && hasSeenAllRoots(walk)) {
+                touches.cover(walk.seen(), lockedStates.size());
+            } else if (walk.isOpaque() || (depth == Depth.ALL && exceedsCostOfFullWalk(touches.addWork(work) - work))) {
+                PartWalk whole = new PartWalk(lockedStates, Depth.ALL, covered, copy);
+                lockedStates.forEach(each -> whole.from(each.root(), /* isPart= */ true));
+                touches.cover(whole.seen(), lockedStates.size());
                 work += whole.work();
             }
         }
-        if (Math.max(work, copied) >= EXPENSIVE) {
-            owners.get(0).reportExpensive(place(), Math.max(work, copied));
+        if (Math.max(work, copyCost) >= EXPENSIVE) {
+            lockedStates.get(0).reportExpensive(callerFrame(), Math.max(work, copyCost));
         }
     }
 
-    private boolean hasSeenOwners(PartWalk walk) {
-        for (StateParts each : owners) {
+    private boolean hasSeenAllRoots(PartWalk walk) {
+        for (StateParts each : lockedStates) {
             if (!walk.seen().contains(each.root())) {
                 return false;
             }
@@ -313,13 +319,13 @@ final class Touches {
         return true;
     }
 
-    private boolean exceedsState(long work) {
+    private boolean exceedsCostOfFullWalk(long work) {
         return work > EXPENSIVE
-                && work > owners.stream().mapToLong(StateParts::cost).sum();
+                && work > lockedStates.stream().mapToLong(StateParts::cost).sum();
     }
 
     /** Describes the stack frame of the application code that called the barrier. */
-    private static String place() {
+    private static String callerFrame() {
         String runtime = Touches.class.getPackageName();
         return StackWalker.getInstance()
                 .walk(frames -> frames.filter(each -> !each.getClassName().startsWith(runtime)
@@ -329,8 +335,9 @@ final class Touches {
                 .orElse("an unknown place");
     }
 
+    /** Counts the cost of copying an object that may not be a part, and searches the state once that is cheaper. */
     private void charge(LogScope scope, Object object) {
-        for (StateParts each : owners) {
+        for (StateParts each : lockedStates) {
             if (each.membership(object) == Membership.UNKNOWN && each.charge(object, Touch.size(object), call())) {
                 each.search(new LoggedEntries(log).holders(scope.start()), List.of(object), call());
             }
@@ -339,27 +346,27 @@ final class Touches {
 
     /** Determines which of the objects that a scope has changed are parts of the state. Called before a rollback. */
     void resolve(LogScope scope) {
-        List<Touch> open = new ArrayList<>(scope.touches().all());
-        open.removeIf(each -> each.certain || !each.reported);
-        if (open.isEmpty() || !findOwners()) {
+        List<Touch> uncertain = new ArrayList<>(scope.touches().all());
+        uncertain.removeIf(each -> each.certain || !each.reported);
+        if (uncertain.isEmpty() || !findLockedStates()) {
             return;
         }
-        open.forEach(each -> each.certain = scope.hasCopied(each.object));
-        for (StateParts owner : owners) {
-            List<Object> unknown = open.stream()
+        uncertain.forEach(each -> each.certain = scope.hasCopied(each.object));
+        for (StateParts owner : lockedStates) {
+            List<Object> unknown = uncertain.stream()
                     .filter(each -> !each.certain && owner.membership(each.object) == Membership.UNKNOWN)
                     .map(each -> each.object)
                     .toList();
             if (!unknown.isEmpty()) {
                 owner.search(new LoggedEntries(log).holders(scope.start()), unknown, call());
             }
-            open.forEach(each -> each.certain |= owner.membership(each.object) == Membership.PART);
+            uncertain.forEach(each -> each.certain |= owner.membership(each.object) == Membership.PART);
         }
     }
 
     boolean isInJournaledCall() {
         return log.isInRepeatable()
-                || (log.depth() > 1 && findOwners() && owners.get(0).isInJournaledCall());
+                || (log.depth() > 1 && findLockedStates() && lockedStates.get(0).isInJournaledCall());
     }
 
     private Object call() {
@@ -369,37 +376,38 @@ final class Touches {
         return call;
     }
 
-    private boolean findOwners() {
-        owners.clear();
+    /** Refills {@code lockedStates}, and returns whether there are any. */
+    private boolean findLockedStates() {
+        lockedStates.clear();
         HeldLocks unit = log.unit();
         if (unit != null) {
-            unit.forEachLock(addOwner);
+            unit.forEachLock(addLockedState);
         }
         for (int i = 0; i < log.depth(); i++) {
             CommitListener listener = log.scope(i).listener();
-            if (listener != null && !owners.contains(listener.parts())) {
-                addOwner(listener);
+            if (listener != null && !lockedStates.contains(listener.parts())) {
+                addLockedState(listener);
             }
         }
-        return !owners.isEmpty();
+        return !lockedStates.isEmpty();
     }
 
-    private void addOwner(@Nullable CommitListener listener) {
+    private void addLockedState(@Nullable CommitListener listener) {
         StateParts parts = listener == null ? null : listener.parts();
         if (parts != null) {
-            owners.add(parts);
+            lockedStates.add(parts);
         }
     }
 
     /** Resets the per-scope caches. Called when a scope has ended. */
     void closed() {
         forked &= log.depth() > 0;
-        if (skippedIn != 0) {
+        if (skippedEpoch != 0) {
             clearSkipped();
-            skippedIn = 0;
+            skippedEpoch = 0;
         }
-        if (log.depth() == 0 && (call != null || !owners.isEmpty())) {
-            owners.clear();
+        if (log.depth() == 0 && (call != null || !lockedStates.isEmpty())) {
+            lockedStates.clear();
             call = null;
         }
     }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * runtime calls them.
  *
  * <p>Each class in an object's hierarchy is a <i>level</i>, with its own stamp and its own code for the fields that it
- * declares. The most specific implementation of a method delegates to its superclass.
+ * declares. The <i>stamp</i> is the id of the scope that has saved those fields last. The most specific implementation
+ * of a method delegates to its superclass.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * in subclasses that the weaver has not seen.
  *
  * @param woven whether the class logs any fields
- * @param copied the names of the fields that are not logged
+ * @param copied the names of the fields that are not logged, and so must be copied for a rollback
  * @param near the names of the logged fields that subclasses may write
  */
 record TrackedFields(boolean woven, Set<String> copied, Set<String> near) {
@@ -70,12 +70,12 @@ record TrackedFields(boolean woven, Set<String> copied, Set<String> near) {
     /**
      * Returns whether changes of a field are logged.
      *
-     * @param extended whether the object is an instance of an unwoven subclass
+     * @param hasUnwovenSubclass whether the object is an instance of an unwoven subclass
      */
-    boolean logs(Field field, boolean extended) {
+    boolean logs(Field field, boolean hasUnwovenSubclass) {
         return woven
                 && !copied.contains(field.getName())
-                && !(extended && near.contains(field.getName()))
+                && !(hasUnwovenSubclass && near.contains(field.getName()))
                 && !Modifier.isStatic(field.getModifiers());
     }
 }

@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for types whose fields are not inspected: those of the JDK, and a few common library types. Rules are keyed
- * by name, so that no class is loaded merely for being listed. {@link JdkCodecs} defines the types that are captured.
+ * by name, so that no class is loaded merely for being listed. A type is <i>shared</i> (a snapshot keeps only the
+ * reference), <i>refused</i> (it cannot be copied), or <i>captured</i> by one of the {@link JdkCodecs}.
  */
 final class TypeRules {
     private static final Map<String, Rule> RULES = new HashMap<>();
 
-    private static final Rule UNHEARD_OF =
+    private static final Rule UNLISTED_JDK_CLASS =
             new Rule(Kind.REFUSED, Reach.EXACT, "a JDK class whose state is inaccessible", null);
 
     /** The types to which a rule applies besides the named one. */
@@ -154,7 +155,7 @@ final class TypeRules {
         if (rule != null) {
             return rule;
         }
-        // All of java.time is immutable, except this builder.
+        // All of java.time is immutable, except this builder. The rule of UUID stands for any immutable class.
         return name.startsWith("java.time.") && !name.equals("java.time.format.DateTimeFormatterBuilder")
                 ? RULES.get("java.util.UUID")
                 : null;
@@ -168,22 +169,22 @@ final class TypeRules {
             rule = inherited(type, jdk ? Reach.JDK : Reach.ALL);
         }
         if (jdk) {
-            return rule != null ? rule : UNHEARD_OF;
+            return rule != null ? rule : UNLISTED_JDK_CLASS;
         }
         // The fields of a collection's subclass are saved too.
         return rule != null && rule.kind() == Kind.CAPTURED ? null : rule;
     }
 
-    private static @Nullable Rule inherited(Class<?> type, Reach least) {
+    private static @Nullable Rule inherited(Class<?> type, Reach minimumReach) {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             Rule rule = RULES.get(each.getName());
-            if (rule != null && rule.reach().compareTo(least) >= 0) {
+            if (rule != null && rule.reach().compareTo(minimumReach) >= 0) {
                 return rule;
             }
         }
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            for (Class<?> face : each.getInterfaces()) {
-                Rule rule = inherited(face, least);
+            for (Class<?> implemented : each.getInterfaces()) {
+                Rule rule = inherited(implemented, minimumReach);
                 if (rule != null) {
                     return rule;
                 }

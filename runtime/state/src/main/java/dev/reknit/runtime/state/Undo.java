@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Undoes one kind of entry in an {@link UndoLog}. An entry holds the value from <em>before</em> a change, and is
  * written before the change is made. So undoing an entry twice, or one whose change never happened, is harmless.
- * Stateless and thread-safe.
+ * An entry consists of references and numbers (any {@code long} values). The other methods describe it to commits, and
+ * to the hashes that compare a replayed call with the original. Stateless and thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public abstract class Undo {
-    // The cached result of {@code isIn(Digested.FIELDS)}. This field and the following ones cache method results that
-    // are needed for each entry of each journaled call.
+    // These fields cache the results of the methods below, which are needed for each entry of each journaled call.
     final boolean isOfFields = isIn(Digested.FIELDS);
     final boolean isOfCollections = isIn(Digested.COLLECTIONS);
-    final int apart = numbersApart();
+    final int unhashedNumbers = unhashedNumberCount();
     final int key = keyAt();
     final boolean endsWithHolder = endsWithHolder();
     final boolean isAboutState = isAboutState();
@@ -29,12 +29,12 @@ public abstract class Undo {
      * Returns whether this entry of a successfully ending scope is redundant, because the enclosing scope has an older
      * one for the same location. May read the entry's values from the log.
      */
-    boolean isNeedless(UndoLog log, LogScope ending) {
+    boolean isRedundant(UndoLog log, LogScope ending) {
         return false;
     }
 
     /** Returns how many of the entry's last numbers are bookkeeping, and so excluded from hashes. */
-    int numbersApart() {
+    int unhashedNumberCount() {
         return 0;
     }
 

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Epochs</h2>
  *
- * <p>An object is saved once per scope. It then carries the number of that scope, the <i>epoch</i>, as its
+ * <p>An object is saved once per scope. It then carries the id of that scope, the <i>epoch</i>, as its
  * <i>stamp</i>. Epochs are never reused in a process, not even after a rollback, and an inner scope has a higher epoch
  * than its enclosing scopes. So the stamp of an inner scope that has returned stays valid in the enclosing scope,
  * without any write when the inner scope ends. A stamp must not outlive its entry: undoing the entry restores the
  * previous stamp. Stamps of other threads are ignored, and the object is saved again. That is harmless, since the
- * oldest entry is undone last. {@link InterimChanges} may give open scopes a stamp that is higher than their numbers.
+ * oldest entry is undone last. {@link InterimChanges} may give open scopes a stamp that is higher than their epochs.
  *
  * <h2>Arrays and copies</h2>
  *
@@ -53,17 +53,17 @@ public final class UndoLog extends EntryStack {
     private static final UndoLog NONE = new UndoLog(ScopeSlot.ofNobody());
     private static final ThreadLocal<UndoLog> LOGS = Unloading.threadLocal(() -> NONE);
 
-    /** The number of the innermost scope. */
+    /** The epoch of the innermost scope. */
     private long epoch;
 
-    /** The stamp that an object gets when it is saved: the higher of {@code epoch} and {@code renewed}. */
-    private long stamping;
+    /** The stamp that an object gets when it is saved: the higher of {@code epoch} and {@code renewedEpoch}. */
+    private long currentStamp;
 
     /** The epoch that {@link #renewEpoch} has generated last. */
-    private long renewed;
+    private long renewedEpoch;
 
     /** The initial mark of new objects; 0 if no keeper tracks them. */
-    private long newborn;
+    private long initialMark;
 
     private final ScopeIds epochs = new ScopeIds();
 
@@ -77,7 +77,7 @@ public final class UndoLog extends EntryStack {
     private boolean busy;
 
     /** Set once the removal of redundant entries has run out of stack or memory; no more entries are dropped then. */
-    private boolean keepsAll;
+    private boolean keepsRedundant;
 
     /** The locks of the thread's current transaction; null outside a transaction. */
     private @Nullable HeldLocks unit;
@@ -86,7 +86,7 @@ public final class UndoLog extends EntryStack {
     private @Nullable WrittenValues written;
 
     /** The initial mark of objects that the replayable call creates. */
-    private long repeatedNewborn;
+    private long replayableInitialMark;
 
     /** The journal of the running call that logs effects; null outside such a call. */
     private @Nullable RedoListener redo;
@@ -101,7 +101,7 @@ public final class UndoLog extends EntryStack {
     private boolean isApart;
 
     private final OpenScopes scopes = new OpenScopes(this);
-    private final ArrayList<Runnable> afterwards = new ArrayList<>(0);
+    private final ArrayList<Runnable> deferred = new ArrayList<>(0);
 
     /**
      * The task that commits the outermost call's changes to shared stores; null unless that call has used an object of
@@ -138,7 +138,7 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Like {@link #current}, but always looks the log up in the thread-local variable. */
-    static @Nullable UndoLog ofLocals() {
+    static @Nullable UndoLog ofThreadLocal() {
         return LOGS.get().slot.active;
     }
 
@@ -205,18 +205,18 @@ public final class UndoLog extends EntryStack {
 
     /** Returns the stamp to give to an object that is saved now. */
     public long epoch() {
-        return stamping;
+        return currentStamp;
     }
 
-    /** The number of the innermost scope. */
+    /** The epoch of the innermost scope. */
     long scopeEpoch() {
         return epoch;
     }
 
     /** Invalidates all stamps, so that every open scope saves an object again on its next write. */
     void renewEpoch() {
-        renewed = epochs.next();
-        stamping = renewed;
+        renewedEpoch = epochs.next();
+        currentStamp = renewedEpoch;
     }
 
     Touches touches() {
@@ -249,7 +249,7 @@ public final class UndoLog extends EntryStack {
      */
     public static long newborn() {
         UndoLog log = current();
-        return log == null ? 0 : log.newborn;
+        return log == null ? 0 : log.initialMark;
     }
 
     // ---- journaled calls
@@ -262,7 +262,7 @@ public final class UndoLog extends EntryStack {
      */
     public void beginRepeatable(WrittenValues to) {
         written = to;
-        repeatedNewborn = newborn;
+        replayableInitialMark = initialMark;
         scopes.innermost().beginRepeatable();
     }
 
@@ -272,7 +272,7 @@ public final class UndoLog extends EntryStack {
 
     /** Marks the innermost scope as that of a journaled call that logs effects, up to {@link #endRedo}. */
     public void beginRedo(RedoListener journal) {
-        // Add an empty entry: a call that has an entry is never overtaken while it waits on its monitor.
+        // Add an empty entry: tryOvertake then lets no other call run first while this one waits on its monitor.
         begin(0, 0);
         end(NOTHING);
         redo = journal;
@@ -305,10 +305,10 @@ public final class UndoLog extends EntryStack {
      * whole object, because no earlier checkpoint contains it.
      */
     boolean repeatsWritesOf(Marked object) {
-        return written != null && object.reknit$mark() == repeatedNewborn;
+        return written != null && object.reknit$mark() == replayableInitialMark;
     }
 
-    /** Returns the recorder of this thread's replayable call; null outside such a call, and while logging is paused. */
+    /** Returns the receiver of a replayable call's writes; null outside such a call, and while logging is paused. */
     public static @Nullable WrittenValues repeatable() {
         UndoLog log = current();
         return log == null ? null : log.written;
@@ -343,7 +343,7 @@ public final class UndoLog extends EntryStack {
 
     /** Whether an object was saved in the innermost scope, or in one that has ended within it. */
     public boolean isSaved(long stamp) {
-        return epochs.isWithin(stamping, stamp);
+        return epochs.isWithin(currentStamp, stamp);
     }
 
     /**
@@ -364,7 +364,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** The numbers of this thread's scopes. */
+    /** The generator of this thread's epochs. */
     ScopeIds epochs() {
         return epochs;
     }
@@ -372,8 +372,8 @@ public final class UndoLog extends EntryStack {
     // ---- rollback
 
     /**
-     * Undoes all entries down to a position. If stack or memory runs out, the entries that were undone are gone from the
-     * log, and another call can undo the rest.
+     * Undoes all entries down to a position. If stack or memory runs out, the entries that were undone are gone from
+     * the log, and another call can undo the rest.
      *
      * @param failures collects the failures to restore an object
      * @param taken collects the restored snapshots, newest first
@@ -393,10 +393,10 @@ public final class UndoLog extends EntryStack {
                 rollback.count();
                 left = rollback.restore(touched, left, mark());
             }
-            rollback.settle();
+            rollback.rehashIfNeeded();
         } catch (VirtualMachineError exhausted) {
             // The array usages may now refer to entries that are gone.
-            keepsAll = true;
+            keepsRedundant = true;
             throw exhausted;
         } finally {
             slot.active = before;
@@ -421,13 +421,13 @@ public final class UndoLog extends EntryStack {
 
     private void undoLast() {
         long start = read(mark(), numbersDone());
-        Undo how = takeHow();
+        Undo undo = takeUndo();
         try {
-            how.undo(this);
+            undo.undo(this);
         } catch (VirtualMachineError exhausted) {
             throw exhausted;
         } catch (Throwable failure) {
-            rollback.failed(how, failure);
+            rollback.failed(undo, failure);
         }
         drop(start, mark());
     }
@@ -437,8 +437,8 @@ public final class UndoLog extends EntryStack {
      * older entry for the same location. So a long call with many nested calls keeps one copy of the data that they all
      * use.
      */
-    void dropNeedless(int toReferences, LogScope ending) {
-        if (keepsAll) {
+    void dropRedundant(int toReferences, LogScope ending) {
+        if (keepsRedundant) {
             return;
         }
         try {
@@ -446,17 +446,17 @@ public final class UndoLog extends EntryStack {
             int numbers = numbersDone();
             while (references > toReferences) {
                 long start = read(references, numbers);
-                if (takeHow().isNeedless(this, ending)) {
+                if (takeUndo().isRedundant(this, ending)) {
                     drop(start, references);
                 }
                 references = references(start);
                 numbers = numbers(start);
             }
             ending.entriesDropped();
-            arrays.saveSpent();
+            arrays.copyOverBudget();
         } catch (VirtualMachineError exhausted) {
             // Stop dropping redundant entries; keeping them is harmless.
-            keepsAll = true;
+            keepsRedundant = true;
         }
     }
 
@@ -466,13 +466,13 @@ public final class UndoLog extends EntryStack {
     LogScope open(CheckpointPlan plan, @Nullable Object self, @Nullable InstanceLock lock) {
         slot.opening();
         LogScope scope = scopes.next();
-        scope.begin(plan, self, lock, epoch, newborn);
+        scope.begin(plan, self, lock, epoch, initialMark);
         Keeper keeper = lock == null ? null : lock.keeper();
         if (keeper != null) {
-            newborn = keeper.unnumbered();
+            initialMark = keeper.unnumbered();
         }
         epoch = scopes.depth() == 0 ? epochs.outermost() : epochs.next();
-        stamping = epoch;
+        currentStamp = epoch;
         slot.active = this;
         scopes.opened();
         return scope;
@@ -489,16 +489,16 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Closes the innermost scope. Its entries now belong to the enclosing scope. */
-    void close(long outerEpoch, long outerNewborn) {
+    void close(long outerEpoch, long outerInitialMark) {
         scopes.closed();
         touches.closed();
         epoch = outerEpoch;
-        stamping = Math.max(outerEpoch, renewed);
-        newborn = outerNewborn;
+        currentStamp = Math.max(outerEpoch, renewedEpoch);
+        initialMark = outerInitialMark;
         if (scopes.depth() == 0) {
             slot.active = null;
             slot.patience = ScopeSlot.PATIENCE;
-            keepsAll = false;
+            keepsRedundant = false;
             written = null;
             redo = null;
             arrays.clear();
@@ -524,12 +524,12 @@ public final class UndoLog extends EntryStack {
      * runs.
      */
     void begin(HeldLocks begun) {
-        afterwards.add(0, this::endUnit);
+        deferred.add(0, this::endUnit);
         unit = begun;
     }
 
     /** Returns whether a call may begin a transaction. Recovery and nested calls on the same object may not. */
-    boolean mayJoin(Object self) {
+    boolean mayJoinTransaction(Object self) {
         return unit == null
                 && !busy
                 && !isApart
@@ -562,7 +562,7 @@ public final class UndoLog extends EntryStack {
     void notOpened(InstanceLock lock, int heldBefore) {
         lock.leave(heldBefore);
         if (completion != null && unit == null && depth() == 0) {
-            ended(true);
+            ended(/* isRolledBack= */ true);
         }
     }
 
@@ -573,7 +573,7 @@ public final class UndoLog extends EntryStack {
      * here.
      */
     public void afterwards(Runnable task) {
-        afterwards.add(task);
+        deferred.add(task);
     }
 
     /**
@@ -601,9 +601,9 @@ public final class UndoLog extends EntryStack {
     }
 
     private void runDeferred() {
-        while (!afterwards.isEmpty()) {
-            List<Runnable> tasks = List.copyOf(afterwards);
-            afterwards.clear();
+        while (!deferred.isEmpty()) {
+            List<Runnable> tasks = List.copyOf(deferred);
+            deferred.clear();
             tasks.forEach(Runnable::run);
         }
     }
@@ -611,8 +611,8 @@ public final class UndoLog extends EntryStack {
     // ---- queries about the open scopes
 
     /** Returns whether an open scope with this epoch encloses the innermost scope. */
-    boolean isOpen(long number) {
-        return scopes.depth() > 1 && scopes.epochOf(scopes.lastUpTo(number)) == number;
+    boolean isOpen(long scopeEpoch) {
+        return scopes.depth() > 1 && scopes.epochOf(scopes.lastUpTo(scopeEpoch)) == scopeEpoch;
     }
 
     /**
@@ -742,7 +742,7 @@ public final class UndoLog extends EntryStack {
     /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */
     public static void reach(@Nullable Object object, UndoLog log) {
         if (object != null && object.getClass() != log.notCopied) {
-            log.examine(object);
+            log.copyIfUntracked(object);
         }
     }
 
@@ -753,7 +753,7 @@ public final class UndoLog extends EntryStack {
     public static void meet(@Nullable Object parameter, UndoLog log) {
         if (parameter != null) {
             LogScope innermost = log.scopes.innermost();
-            if (parameter.getClass() != log.notCopied && innermost.isCopiedAround(parameter)) {
+            if (parameter.getClass() != log.notCopied && innermost.isCopiedByAnyEnclosing(parameter)) {
                 innermost.copy(parameter);
             } else {
                 innermost.copyParts(parameter);
@@ -761,7 +761,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    private void examine(Object object) {
+    private void copyIfUntracked(Object object) {
         if (!CopyRules.isCopied(object)) {
             notCopied = object.getClass();
         } else if (SynchronizedViews.unwrap(object) == object || scopes.mayBeReplayed()) {

@@ -16,11 +16,11 @@ import java.util.Map;
 final class UnlockedUse {
     private final StateParts owner;
     private final InstanceLock lock;
-    private final Map<Object, Users> running;
+    private final Map<Object, Users> usersByPart;
     private final List<Object> parts = new ArrayList<>(2);
 
     /** The number of calls that had acquired the owner's lock. */
-    private final int calls;
+    private final int callsAtStart;
 
     /** Whether none of those calls was running. */
     private final boolean wasIdle;
@@ -29,7 +29,7 @@ final class UnlockedUse {
 
     /** The running uses of one part. Guarded by the map that holds them. */
     static final class Users {
-        private final Thread first = Thread.currentThread();
+        private final Thread firstThread = Thread.currentThread();
         private int count;
         private boolean areConcurrent;
 
@@ -37,17 +37,17 @@ final class UnlockedUse {
         private boolean isUsedUnderLock;
 
         void usedUnderLock() {
-            isUsedUnderLock |= first != Thread.currentThread();
+            isUsedUnderLock |= firstThread != Thread.currentThread();
         }
     }
 
     UnlockedUse(StateParts owner, InstanceLock lock) {
         this.owner = owner;
         this.lock = lock;
-        running = owner.unlockedUsers();
-        calls = lock.calls();
-        Thread holder = lock.owner();
-        wasIdle = holder == null || owner.isBackground(holder);
+        usersByPart = owner.unlockedUsers();
+        callsAtStart = lock.calls();
+        Thread lockOwner = lock.owner();
+        wasIdle = lockOwner == null || owner.isBackground(lockOwner);
     }
 
     StateParts owner() {
@@ -56,18 +56,19 @@ final class UnlockedUse {
 
     /** Adds a part, before it is copied. */
     void add(Object part) {
-        synchronized (running) {
-            Users users = running.computeIfAbsent(part, any -> new Users());
+        synchronized (usersByPart) {
+            Users users = usersByPart.computeIfAbsent(part, any -> new Users());
             users.count++;
-            users.areConcurrent |= users.first != Thread.currentThread();
+            users.areConcurrent |= users.firstThread != Thread.currentThread();
             parts.add(part);
         }
     }
 
     /** Ends this use, after the outermost call. */
     void end() {
-        synchronized (running) {
-            parts.forEach(each -> running.computeIfPresent(each, (part, users) -> --users.count == 0 ? null : users));
+        synchronized (usersByPart) {
+            parts.forEach(
+                    each -> usersByPart.computeIfPresent(each, (part, users) -> --users.count == 0 ? null : users));
         }
     }
 
@@ -84,19 +85,20 @@ final class UnlockedUse {
 
     /** Returns whether another call may have changed a part since, so that its copy must not be restored. */
     boolean isOverlapped(Object part) {
-        return !wasIdle || lock.calls() - calls > (lock.isHeldByCurrentThread() ? 1 : 0) || hasOtherUsers(part);
+        // If this thread has locked the owner since, one of the counted calls is its own.
+        return !wasIdle || lock.calls() - callsAtStart > (lock.isHeldByCurrentThread() ? 1 : 0) || hasOtherUsers(part);
     }
 
     private boolean isUsedUnderLock(Object part) {
-        synchronized (running) {
-            Users users = running.get(part);
+        synchronized (usersByPart) {
+            Users users = usersByPart.get(part);
             return users != null && users.isUsedUnderLock;
         }
     }
 
     private boolean hasOtherUsers(Object part) {
-        synchronized (running) {
-            Users users = running.get(part);
+        synchronized (usersByPart) {
+            Users users = usersByPart.get(part);
             return users == null || users.areConcurrent;
         }
     }

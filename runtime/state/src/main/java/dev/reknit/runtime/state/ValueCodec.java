@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /** Saves objects whose contents can be copied as one value: counters, dates, bit sets, text, primitive arrays. */
 final class ValueCodec<T, S> extends Codec<T, S> {
     private final Function<T, S> get;
-    private final BiPredicate<T, S> holds;
+    private final BiPredicate<T, S> isUnchanged;
     private final BiConsumer<T, S> set;
 
-    ValueCodec(Function<T, S> get, BiPredicate<T, S> holds, BiConsumer<T, S> set) {
+    ValueCodec(Function<T, S> get, BiPredicate<T, S> isUnchanged, BiConsumer<T, S> set) {
         this.get = get;
-        this.holds = holds;
+        this.isUnchanged = isUnchanged;
         this.set = set;
     }
 
@@ -35,8 +35,8 @@ final class ValueCodec<T, S> extends Codec<T, S> {
     }
 
     @Override
-    boolean holds(T object, S saved, boolean written) {
-        return holds.test(object, saved);
+    boolean holds(T object, S saved, boolean wasRestored) {
+        return isUnchanged.test(object, saved);
     }
 
     @Override

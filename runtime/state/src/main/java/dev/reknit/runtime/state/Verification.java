@@ -23,7 +23,7 @@ public final class Verification {
 
     private static final String PROPERTY = "reknit/verify";
 
-    private static final String UNTRACKED =
+    private static final String UNTRACKED_REMEDY =
             ". Change the state only in woven code on the calling thread, or mark the field @Ephemeral if it is not state";
 
     /** The level that the system property sets; null if the property has an invalid value. */
@@ -32,7 +32,7 @@ public final class Verification {
     private static final Map<Environment, Level> OF_TESTS = new ConcurrentHashMap<>();
 
     /** Whether any environment has verification enabled. If none has, reading this flag is the only cost of a call. */
-    private static volatile boolean anywhere = OF_PROCESS != Level.OFF;
+    private static volatile boolean isEnabledAnywhere = OF_PROCESS != Level.OFF;
 
     /** How much is checked. */
     public enum Level {
@@ -61,13 +61,13 @@ public final class Verification {
     /** Sets the level of an environment, overriding the system property, until the returned binding is closed. */
     public static synchronized Environment.Binding enable(Environment environment, Level level) {
         OF_TESTS.put(environment, level);
-        anywhere = true;
+        isEnabledAnywhere = true;
         return () -> disable(environment);
     }
 
     private static synchronized void disable(Environment environment) {
         OF_TESTS.remove(environment);
-        anywhere = OF_PROCESS != Level.OFF || !OF_TESTS.isEmpty();
+        isEnabledAnywhere = OF_PROCESS != Level.OFF || !OF_TESTS.isEmpty();
     }
 
     /**
@@ -76,7 +76,7 @@ public final class Verification {
      * @throws IllegalArgumentException if the system property is invalid
      */
     public static boolean isOn() {
-        return anywhere && level(Environment.current()) != Level.OFF;
+        return isEnabledAnywhere && level(Environment.current()) != Level.OFF;
     }
 
     /**
@@ -84,7 +84,7 @@ public final class Verification {
      * {@link Level#STRICT}.
      */
     public static boolean allowsFallbacks(Environment ofStore) {
-        return !anywhere || (level(ofStore) != Level.STRICT && level(Environment.current()) != Level.STRICT);
+        return !isEnabledAnywhere || (level(ofStore) != Level.STRICT && level(Environment.current()) != Level.STRICT);
     }
 
     private static Level level(Environment environment) {
@@ -104,7 +104,9 @@ public final class Verification {
      */
     public record Decoded(Map<String, @Nullable Object> fields, Map<Object, Long> numbers) {}
 
-    /** Returns the transient fields that the constructor of a durable object has left unset, for {@link #checkCommit}. */
+    /**
+     * Returns the transient fields that the constructor of a durable object has left unset, for {@link #checkCommit}.
+     */
     public static Set<Field> unsetTransients(Object constructed) {
         return LostTransients.unsetIn(copy(constructed));
     }
@@ -145,7 +147,8 @@ public final class Verification {
             throw failure(
                     call,
                     found.path(),
-                    found.path() + " is " + found.actual() + ", but recovery would find " + found.expected() + UNTRACKED
+                    found.path() + " is " + found.actual() + ", but recovery would find " + found.expected()
+                            + UNTRACKED_REMEDY
                             + (found.form() == null
                                     ? ""
                                     : ". If the serialized form of " + found.form()
@@ -176,13 +179,13 @@ public final class Verification {
 
     /** Returns whether the object that a constructor has assigned to a final field has the saved contents. */
     public static boolean isSame(Object constructed, Object saved) {
-        return constructed == saved || CopyComparison.of(copy(constructed), copy(saved), false) == null;
+        return constructed == saved || CopyComparison.of(copy(constructed), copy(saved), /* inPlace= */ false) == null;
     }
 
     /** Copies an object, and returns a test for whether its contents differ from that copy. */
     public static BooleanSupplier watch(Object object) {
         DeepCopy before = copy(object);
-        return () -> CopyComparison.of(copy(object), before, false) != null;
+        return () -> CopyComparison.of(copy(object), before, /* inPlace= */ false) != null;
     }
 
     /** Creates the error for a recovery after which final fields, named as {@code Class.field}, lack their values. */
@@ -208,13 +211,13 @@ public final class Verification {
     /** Compares objects with their copies after a rollback; returns null if all are equal. */
     static @Nullable AssertionError checkRollback(Object call, List<DeepCopy> before, @Nullable Throwable cause) {
         for (DeepCopy each : before) {
-            CopyComparison.Difference found = CopyComparison.of(copy(each.root()), each, true);
+            CopyComparison.Difference found = CopyComparison.of(copy(each.root()), each, /* inPlace= */ true);
             if (found != null) {
                 return failure(
                         call,
                         found.path(),
                         found.path() + " is " + found.actual() + " after the rollback, but was " + found.expected()
-                                + " before the call" + UNTRACKED,
+                                + " before the call" + UNTRACKED_REMEDY,
                         cause);
             }
         }
@@ -222,7 +225,8 @@ public final class Verification {
     }
 
     /**
-     * Creates the error for a call that failed verification, and also reports it, since the application may catch the error.
+     * Creates the error for a call that failed verification, and also reports it, since the application may catch the
+     * error.
      *
      * @param difference the difference and its remedy
      */

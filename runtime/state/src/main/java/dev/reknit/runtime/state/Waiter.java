@@ -52,18 +52,18 @@ public final class Waiter implements AutoCloseable {
      * @throws CheckpointDeadlockException if it is
      */
     public void check(String remedy) {
-        List<String> circle = lastingCircle();
-        if (!circle.isEmpty()) {
+        List<String> cycle = stableCycle();
+        if (!cycle.isEmpty()) {
             throw new CheckpointDeadlockException("This thread " + doing.get() + ", and so for "
-                    + String.join("; ", circle) + ", which this thread holds. This is a deadlock; " + remedy);
+                    + String.join("; ", cycle) + ", which this thread holds. This is a deadlock; " + remedy);
         }
     }
 
     /** Describes the threads on a stable cycle, from the awaited thread back to this one; empty if there is none. */
-    List<String> lastingCircle() {
-        List<String> found = circle(true);
+    List<String> stableCycle() {
+        List<String> found = cycle(/* askJvm= */ true);
         for (int i = 0; i < found.size(); i++) {
-            if (!circle(true).equals(found)) {
+            if (!cycle(/* askJvm= */ true).equals(found)) {
                 return List.of();
             }
         }
@@ -72,7 +72,7 @@ public final class Waiter implements AutoCloseable {
 
     /** Describes a cycle among registered waiters only, without querying the JVM. */
     List<String> circleOfWaiters() {
-        return circle(false);
+        return cycle(/* askJvm= */ false);
     }
 
     /**
@@ -80,30 +80,30 @@ public final class Waiter implements AutoCloseable {
      * owner of a lock releases it, and then waits for this thread. A thread releases nothing while it is registered, so
      * if the second pass meets the same waiters, all its edges existed at the same time.
      */
-    private List<String> circle(boolean askJvm) {
+    private List<String> cycle(boolean askJvm) {
         List<Waiter> first = new ArrayList<>();
         List<Waiter> second = new ArrayList<>();
         List<String> found = follow(askJvm, first).isEmpty() ? List.of() : follow(askJvm, second);
         return first.equals(second) ? found : List.of();
     }
 
-    private List<String> follow(boolean askJvm, List<Waiter> met) {
+    private List<String> follow(boolean askJvm, List<Waiter> visited) {
         List<String> chain = new ArrayList<>();
         Set<Long> seen = new HashSet<>();
-        long number = awaited();
-        while (number != LockOwner.NOBODY && seen.add(number)) {
-            if (number == thread.getId()) {
+        long threadId = awaitedThreadId();
+        while (threadId != LockOwner.NOBODY && seen.add(threadId)) {
+            if (threadId == thread.getId()) {
                 return chain;
             }
-            Waiter next = ALL.get(number);
+            Waiter next = ALL.get(threadId);
             if (next != null) {
-                met.add(next);
+                visited.add(next);
                 chain.add("thread " + next.thread.getName() + ", which " + next.doing.get());
-                number = next.awaited();
+                threadId = next.awaitedThreadId();
             } else if (askJvm) {
-                LockOwner blocked = LockOwner.of(number);
+                LockOwner blocked = LockOwner.of(threadId);
                 chain.add(blocked.text());
-                number = blocked.waitsFor();
+                threadId = blocked.waitsFor();
             } else {
                 break;
             }
@@ -111,7 +111,7 @@ public final class Waiter implements AutoCloseable {
         return List.of();
     }
 
-    private long awaited() {
+    private long awaitedThreadId() {
         Thread other = awaited.get();
         return other == null ? LockOwner.NOBODY : other.getId();
     }

@@ -40,10 +40,10 @@ final class Wrappers {
     };
 
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
-    private final Deque<Object> ahead = new ArrayDeque<>(4);
-    private int left;
+    private final Deque<Object> pending = new ArrayDeque<>(4);
+    private int budget;
 
-    /** Returns whether an object is untracked, or may contain an untracked object. */
+    /** Returns whether an object is untracked, or is a lambda (a hidden class), which may have captured one. */
     static boolean mayHoldUntracked(@Nullable Object object) {
         return object != null
                 && (CopyRules.isCopied(object) || object.getClass().isHidden());
@@ -52,17 +52,17 @@ final class Wrappers {
     /**
      * Offers each untracked object in an argument, including the argument itself, at most once.
      *
-     * @param takes returns true if it accepts an object, whose contents are then not searched
+     * @param accepts returns true if it accepts an object, whose contents are then not searched
      */
-    void offer(Object argument, Predicate<Object> takes) {
-        offer(argument, MAX_OBJECTS, takes);
+    void offer(Object argument, Predicate<Object> accepts) {
+        offer(argument, MAX_OBJECTS, accepts);
     }
 
-    void offer(Object argument, int limit, Predicate<Object> takes) {
-        left = limit;
+    void offer(Object argument, int limit, Predicate<Object> accepts) {
+        budget = limit;
         add(argument);
-        for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
-            if (!(CopyRules.isCopied(next) && takes.test(next))) {
+        for (Object next = pending.poll(); next != null; next = pending.poll()) {
+            if (!(CopyRules.isCopied(next) && accepts.test(next))) {
                 try {
                     unwrap(next, next == argument);
                 } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {
@@ -101,14 +101,14 @@ final class Wrappers {
     }
 
     private void addAll(Collection<?> all) {
-        for (Iterator<?> each = all.iterator(); left > 0 && each.hasNext(); ) {
+        for (Iterator<?> each = all.iterator(); budget > 0 && each.hasNext(); ) {
             add(each.next());
         }
     }
 
     private void add(@Nullable Object object) {
-        if (left-- > 0 && object != null && mayHoldUntracked(object) && seen.add(object)) {
-            ahead.add(object);
+        if (budget-- > 0 && object != null && mayHoldUntracked(object) && seen.add(object)) {
+            pending.add(object);
         }
     }
 }

@@ -27,7 +27,7 @@ public interface WrittenValues {
     /** Returns whether changes to the elements of an array should be reported. */
     boolean follows(Object array);
 
-    /** Returns whether the receiver needs a complete record of the writes, and has one so far. */
+    /** Returns whether this instance needs to see every write, and none was {@linkplain #passedOver omitted} so far. */
     boolean isWhole();
 
     /** Reports that a change occurred that is neither reported in detail nor included in a hash. */
@@ -36,18 +36,16 @@ public interface WrittenValues {
     /** Reports that the call iterates over a hash table whose order may differ on replay. */
     void metUnsteadyOrder();
 
-    /** Returns whether a change to a copied object should be reported. */
+    /** Returns whether to report a change to an untracked object, which the call has copied for rollback. */
     boolean followsCopied(Object object);
 
-    /** Reports that a copied object whose changes are followed differs from its copy. */
+    /** Reports that an object for which {@link #followsCopied} is true differs from its copy. */
     void changed(Object copied);
 
     /** Returns whether changes to the fields of a copied object should be reported. */
     boolean followsFields(Object holder);
 
-    /**
-     * Reports that a field of a copied object whose fields are followed differs from its copy. Primitives are boxed.
-     */
+    /** Reports a changed field of an object for which {@link #followsFields} is true. Primitives are boxed. */
     void replaced(Object holder, @Nullable Object old, @Nullable Object now);
 
     /**

@@ -12,7 +12,7 @@ public record DeclaredField(Field field) implements FieldRole.Declaration {
 
     /** Returns the role that a field has in a woven class. */
     public static FieldRole role(Field field) {
-        return FieldRole.of(new DeclaredField(field), null);
+        return FieldRole.of(new DeclaredField(field), /* holder= */ null);
     }
 
     @Override
@@ -20,6 +20,7 @@ public record DeclaredField(Field field) implements FieldRole.Declaration {
         return Modifier.isStatic(field.getModifiers());
     }
 
+    /** Returns whether the weaver has added the field. All its members have the same prefix. */
     @Override
     public boolean isGenerated() {
         return field.getName().startsWith(GuardedMethod.BODY_PREFIX);

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Whether a field is state, and why. {@link #of} decides that for the weaver and the runtime. */
 public enum FieldRole {
-    STATIC(false, false, "static"),
+    STATIC(/* isRolledBack= */ false, /* isSaved= */ false, "static"),
     GENERATED(false, false, "added by weaving"),
     INJECTED(false, false, "injected"),
     EPHEMERAL(false, false, "@Ephemeral"),
@@ -32,6 +32,7 @@ public enum FieldRole {
 
         boolean isEphemeral();
 
+        /** Returns whether the field is a {@code @Redundant} pool of instances. */
         boolean isPool();
 
         boolean isTransient();

@@ -8,7 +8,7 @@ import java.util.Set;
  * and applies to unwoven classes that are only rolled back.
  */
 public final class PackageRule {
-    /** The constant, with the pattern as its value, in a class that is woven only because of this rule. */
+    /** The name of a constant that is added to a class which only this rule selects. It holds the package pattern. */
     public static final String MARK = "reknit$assumed";
 
     /** The second segments that many organizations share, such as {@code github} in {@code io.github.acme}. */

@@ -46,6 +46,7 @@ public final class WrappedObjects extends ObjectOutputStream {
         return ASKED.get();
     }
 
+    /** Lets the first object, the wrapper, pass. Collects its field values, and replaces them by null to stop there. */
     @Override
     protected @Nullable Object replaceObject(Object object) {
         if (!begun) {
