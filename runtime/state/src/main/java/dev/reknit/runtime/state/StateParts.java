@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public abstract class StateParts {
+    /** Whether any call has used a part without its lock. Until then, a copy needs no lookup of the owner. */
+    private static volatile boolean hasUnlockedUses;
+
     /** The fixed cost of a copy, in references visited by a search. */
     private static final int COST_PER_COPY = 16;
 
@@ -126,7 +129,10 @@ public abstract class StateParts {
     /** Returns whether a running call on another object uses a part, and will report its changes. */
     @Internal
     public final boolean isUsedWithoutLock(Object part) {
-        Map<Object, UnlockedUse.Users> users = unlockedUsers();
+        Map<Object, UnlockedUse.Users> users = unlockedUsers;
+        if (users == null) {
+            return false;
+        }
         synchronized (users) {
             return users.containsKey(part);
         }
@@ -134,7 +140,7 @@ public abstract class StateParts {
 
     /** Notifies the calls that use a part without the lock that a call with the lock may have changed it. */
     static void usedUnderLock(Object part) {
-        StateParts owner = PartOwners.newest(part);
+        StateParts owner = hasUnlockedUses ? PartOwners.newest(part) : null;
         Map<Object, UnlockedUse.Users> running = owner == null ? null : owner.unlockedUsers;
         if (running != null) {
             synchronized (running) {
@@ -149,6 +155,7 @@ public abstract class StateParts {
     /** Returns the parts that running calls use without the lock. Needs no lock. */
     final synchronized Map<Object, UnlockedUse.Users> unlockedUsers() {
         if (unlockedUsers == null) {
+            hasUnlockedUses = true;
             unlockedUsers = new IdentityHashMap<>(2);
         }
         return unlockedUsers;
