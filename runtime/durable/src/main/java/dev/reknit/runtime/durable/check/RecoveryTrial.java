@@ -13,6 +13,7 @@ import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.read.ReadDifferences;
 import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
+import dev.reknit.runtime.encoding.types.UnsavedFields;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.DiskFolder;
@@ -105,6 +106,7 @@ public final class RecoveryTrial {
             }
         }
         Environment environment = Environment.current();
+        UnsavedFields.silence(environment);
         Store store = FolderStore.open(copy, new FolderStoreSettings(LogSettings.DEFAULTS, keys, false));
         Stores.of(environment).bind(name, new ForwardingStore(store) {
             @Override

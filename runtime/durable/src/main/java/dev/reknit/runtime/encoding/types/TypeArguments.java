@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -55,11 +57,14 @@ public final class TypeArguments {
 
     private final Variable variable;
 
-    /** Whether a saved number or string is also compared with a type argument that is a class of the application. */
-    private final boolean isStrict;
+    /**
+     * Receives the message for a number or string in place of a class of the application, and whether it is a key. Null
+     * during recovery, which compares only with the classes of the JDK.
+     */
+    private final @Nullable BiConsumer<String, Boolean> mismatches;
 
-    private TypeArguments(Variable variable, boolean isStrict) {
-        this.isStrict = isStrict;
+    private TypeArguments(Variable variable, @Nullable BiConsumer<String, Boolean> mismatches) {
+        this.mismatches = mismatches;
         this.variable = variable;
     }
 
@@ -72,14 +77,11 @@ public final class TypeArguments {
     public static Consumer<Object> reporter(Class<?> type, Consumer<Difference> to) {
         Map<Field, ResolvedType> fields = of(type, each -> !isOfPlatform(each));
         return object -> fields.forEach((field, declared) -> {
-            try {
-                check(new TypeArguments(Variable.of(field), true), declared, Instances.get(field, object));
-            } catch (StateReadException mismatch) {
-                to.accept(new Difference(
-                        Difference.Effect.UNREAD,
-                        field.getDeclaringClass().getName() + '.' + field.getName(),
-                        String.valueOf(mismatch.getMessage())));
-            }
+            String name = field.getDeclaringClass().getName() + '.' + field.getName();
+            // An entry with such a key is never found. Any other value may be a marker of the container.
+            BiConsumer<String, Boolean> mismatches =
+                    (text, isKey) -> to.accept(new Difference(Difference.Effect.UNREAD, name, text, isKey));
+            check(new TypeArguments(Variable.of(field), mismatches), declared, Instances.get(field, object));
         });
     }
 
@@ -128,12 +130,12 @@ public final class TypeArguments {
      * @throws StateReadException if it has different type arguments
      */
     public static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
-        check(new TypeArguments(variable, false), declared, value);
+        check(new TypeArguments(variable, null), declared, value);
     }
 
     private static void check(TypeArguments check, ResolvedType declared, @Nullable Object value) {
         Queue<Declared> ahead = new ArrayDeque<>();
-        check.add(declared, value, ahead);
+        check.add(declared, value, false, ahead);
         try {
             for (int left = MAX_OBJECTS; left > 0 && !ahead.isEmpty(); left--) {
                 Declared next = ahead.remove();
@@ -144,16 +146,19 @@ public final class TypeArguments {
         }
     }
 
-    private void add(ResolvedType type, @Nullable Object value, Queue<Declared> ahead) {
+    private void add(ResolvedType type, @Nullable Object value, boolean isKey, Queue<Declared> ahead) {
         if (value == null) {
             return;
         }
         if (!type.raw().isInstance(value)) {
-            if ((isStrict ? !isOfPlatform(type.raw()) : isFinalOfPlatform(type.raw()))
+            if ((mismatches != null ? !isOfPlatform(type.raw()) : isFinalOfPlatform(type.raw()))
                     && isFinalOfPlatform(value.getClass())) {
-                throw new StateReadException(
-                        "The saved state has a " + value.getClass().getName() + " within " + variable.name()
-                                + ", which requires a " + type.raw().getName() + " now. " + variable.remedy());
+                String text = "The saved state has a " + value.getClass().getName() + " within " + variable.name()
+                        + ", which requires a " + type.raw().getName() + " now. " + variable.remedy();
+                if (mismatches == null) {
+                    throw new StateReadException(text);
+                }
+                mismatches.accept(text, isKey);
             }
         } else if (!type.arguments().isEmpty()) {
             ahead.add(new Declared(type, value));
@@ -165,7 +170,7 @@ public final class TypeArguments {
         if (!isOfPlatform(type.raw())) {
             Map<Type, ResolvedType> bound = type.variablesOf(value.getClass());
             for (Field each : GENERIC.get(value.getClass())) {
-                add(ResolvedType.of(each.getGenericType(), bound), each.get(value), ahead);
+                add(ResolvedType.of(each.getGenericType(), bound), each.get(value), false, ahead);
             }
         } else if (arguments.isEmpty()) {
             return; // The declared type, such as Supplier, says nothing about the contents.
@@ -177,9 +182,9 @@ public final class TypeArguments {
         } else if (value instanceof Object[] all) {
             addSome(arguments.get(0), Arrays.asList(all), ahead);
         } else if (value instanceof Optional<?> optional) {
-            add(arguments.get(0), optional.orElse(null), ahead);
+            add(arguments.get(0), optional.orElse(null), false, ahead);
         } else if (value instanceof AtomicReference<?> reference) {
-            add(arguments.get(0), reference.get(), ahead);
+            add(arguments.get(0), reference.get(), false, ahead);
         }
     }
 
@@ -187,7 +192,7 @@ public final class TypeArguments {
         int places = MAX_PLACES;
         int elements = MAX_ELEMENTS;
         for (Object each : all) {
-            add(type, each, ahead);
+            add(type, each, all instanceof Set, ahead);
             if (--places == 0 || (each != null && --elements == 0)) {
                 return;
             }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Finds and reports the fields that differ between a stored class and its current version: those that are no longer
  * saved, and added ones that recovery leaves unset. Thread-safe.
  */
-final class UnsavedFields {
+public final class UnsavedFields {
     /** The constant with the names of the fields that the constructors of a woven class initialize. */
     private static final String INITIALIZED = "reknit$initialized";
 
@@ -40,6 +40,11 @@ final class UnsavedFields {
     };
 
     private UnsavedFields() {}
+
+    /** Stops the warning about unset fields in an environment, so that a later recovery in this process still logs it. */
+    public static void silence(Environment environment) {
+        var unused = environment.part(UnsavedFields.class, any -> new UnsavedFields());
+    }
 
     /** Maps stored fields, by identity, to the unsaved fields that have their names now. */
     static Map<Shape.Field, Field> successors(Descriptor stored, Class<?> type) {
@@ -88,6 +93,9 @@ final class UnsavedFields {
 
     /** Reports those of some fields that are null, 0 or false in an object, once for each class. */
     static void reportUnset(List<Field> fields, Object made) {
+        if (Environment.current().existingPart(UnsavedFields.class) != null) {
+            return;
+        }
         Set<Field> reported = REPORTED.get(made.getClass());
         List<String> names = new ArrayList<>(0);
         for (Field each : fields) {
