@@ -53,12 +53,12 @@ public final class ConstructorValues {
     /** Adds the index of the whole comparator. Earlier releases ignore that field, so they can share the store. */
     static final Serializer WHOLE = new Named(Shape.parse(FIELDS + "\n=whole I"));
 
-    /** Adds to the name of a constant the whole name of a field, which applies if the constant is gone. The added
-     * values are strings, since earlier releases scan them as elements of the collection if its field was removed. */
-    static final Serializer WITH_FALLBACK = new Named(
-            Shape.parse(
-                    FIELDS
-                            + "\n=fallbackOwner Ljava/lang/String;\n=fallbackField Ljava/lang/String;\n=fallbackIndex Ljava/lang/String;"));
+    /**
+     * Has two names: that of a constant, and the whole name of a field, which applies if the constant is gone. The added
+     * values are strings, since earlier releases scan them as elements of the collection if its field was removed.
+     */
+    static final Serializer WITH_FALLBACK = new Named(Shape.parse(FIELDS
+            + "\n=secondOwner Ljava/lang/String;\n=secondField Ljava/lang/String;\n=secondIndex Ljava/lang/String;"));
 
     private static final ClassValue<Field[]> DECLARED_FIELDS = new ClassValue<>() {
         @Override
@@ -144,7 +144,8 @@ public final class ConstructorValues {
     public static boolean recovered(StoredGraph stored, StateTypes types) {
         List<Object> objects =
                 Stream.of(stored.slots().objects).filter(Objects::nonNull).toList();
-        objects.forEach(each -> noteCollections(each, true));
+        Map<Name, StateWriter> searches = new HashMap<>();
+        objects.forEach(each -> noteCollections(each, searches));
         List<Descriptor> used =
                 stored.classes().stream().map(each -> each.descriptor).toList();
         if (!used.contains(WHOLE.descriptor()) || used.contains(WITH_FALLBACK.descriptor())) {
@@ -156,10 +157,29 @@ public final class ConstructorValues {
 
     /** Notes the collections that calls have assigned to the fields of an object that is about to be written. */
     static void saving(Object holder) {
-        noteCollections(holder, false);
+        noteCollections(holder, null);
     }
 
-    private static void noteCollections(Object holder, boolean isRecovered) {
+    /** Returns the tokens of the comparators that recovery can take only from the constructed durable object. */
+    static Map<Name, Object> tokens(Object root) {
+        Map<Name, Object> tokens = new HashMap<>();
+        for (Class<?> level = root.getClass(); Saveable.class.isAssignableFrom(level); level = level.getSuperclass()) {
+            Set<String> named = NAMED_FIELDS.get(level);
+            if (named.isEmpty()) {
+                continue;
+            }
+            for (Field field : DECLARED_FIELDS.get(level)) {
+                if (named.contains(field.getName()) && !FieldInitializers.hasFinal(level, field.getName())) {
+                    WholeComparators.addTokens(Instances.get(field, root), level.getName(), field.getName(), tokens);
+                }
+            }
+        }
+        return Map.copyOf(tokens);
+    }
+
+    /** @param searches those of the running recovery; null if the holder is being saved */
+    private static void noteCollections(Object holder, @Nullable Map<Name, StateWriter> searches) {
+        boolean isRecovered = searches != null;
         for (Class<?> level = holder.getClass();
                 Saveable.class.isAssignableFrom(level);
                 level = level.getSuperclass()) {
@@ -171,7 +191,8 @@ public final class ConstructorValues {
                 if ((isRecovered || !Modifier.isFinal(field.getModifiers())) && named.contains(field.getName())) {
                     Object value = Instances.get(field, holder);
                     if (isRecovered || WholeComparators.isUnassignedCollection(value)) {
-                        WholeComparators.reassigned(value, level.getName(), field.getName());
+                        WholeComparators.reassigned(
+                                value, level.getName(), field.getName(), searches != null ? searches : new HashMap<>());
                     }
                 }
             }
@@ -200,14 +221,7 @@ public final class ConstructorValues {
         Name constant =
                 name == null || types == null ? null : WholeComparators.constantInstead(order, name, to.sorted, types);
         if (name != null && constant != null) {
-            int references = to.references();
-            to.putTag(Tag.VALUE);
-            to.putClass(WITH_FALLBACK);
-            write(constant, to);
-            to.putText(name.owner);
-            to.putText(name.field);
-            to.putText(Integer.toString(name.index));
-            to.references(references);
+            putBoth(constant, name, to);
             return true;
         }
         if (name == null || (ComparatorConstants.isReversing(order) && !ComparatorConstants.isConstant(name))) {
@@ -215,6 +229,20 @@ public final class ConstructorValues {
         }
         putWhole(order, name, to);
         return true;
+    }
+
+    private static void putBoth(Name constant, Name field, StateWriter to) {
+        // Earlier releases read only the first name. Those that may share a store do not all know whole names.
+        boolean isFieldFirst = to.owners().isExclusive();
+        Name second = isFieldFirst ? constant : field;
+        int references = to.references();
+        to.putTag(Tag.VALUE);
+        to.putClass(WITH_FALLBACK);
+        write(isFieldFirst ? field : constant, to);
+        to.putText(second.owner);
+        to.putText(second.field);
+        to.putText(Integer.toString(second.index));
+        to.references(references);
     }
 
     /** Writes the comparator that another reverses; as the reverse of that one, if that has a whole name. */
@@ -254,8 +282,10 @@ public final class ConstructorValues {
     public static Name read(Descriptor type, ByteInput in, StateTypes types) {
         Name name = new Name(in.text(), in.text(), in.signedInt());
         if (type.equals(WITH_FALLBACK.descriptor())) {
-            Name fallback = new Name(in.text(), in.text(), Integer.parseInt(in.text()));
-            return ComparatorConstants.resolve(name, types) == null ? fallback : name;
+            Name second = new Name(in.text(), in.text(), Integer.parseInt(in.text()));
+            Name constant = ComparatorConstants.isConstant(name) ? name : second;
+            Name field = ComparatorConstants.isConstant(name) ? second : name;
+            return ComparatorConstants.resolve(constant, types) == null ? field : constant;
         }
         return type.equals(WHOLE.descriptor()) ? new Name(name.owner, name.field, in.signedInt()) : name;
     }

@@ -25,7 +25,6 @@ import dev.reknit.runtime.encoding.types.RenamedClasses;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
-import dev.reknit.runtime.encoding.types.WholeComparators;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.util.ArrayList;
@@ -134,14 +133,20 @@ public final class StateTypes {
     /** Notes the comparators of the one durable object that uses this instance, before its recovery. */
     @Internal
     public void constructed(Object durable) {
-        constructed = hasNamedComparators ? WholeComparators.tokens(ConstructorValues.of(durable, this)) : Map.of();
+        constructed = hasNamedComparators ? ConstructorValues.tokens(durable) : Map.of();
     }
 
     /** Returns false if the durable object's constructor has not given a name to the comparator with a token. */
     @Internal
     public boolean mayHaveConstructed(ConstructorValues.Name name, Object token) {
+        return constructed == null || constructedToken(name) == token;
+    }
+
+    /** Returns the token of the comparator to which the durable object's constructor has given a name, if any. */
+    @Internal
+    public @Nullable Object constructedToken(ConstructorValues.Name name) {
         Map<ConstructorValues.Name, Object> known = constructed;
-        return known == null || known.get(name) == token;
+        return known == null ? null : known.get(name);
     }
 
     /** Returns whether the durable class sets {@link Checkpointed#initializeAddedFields}. */

@@ -50,10 +50,12 @@ public record FieldMapping(
                 Conversion.check(owner, current.get(i).field, stored.get(sources[i]).field);
             }
         }
+        // An earlier release preserves the second name of a reversed comparator as fields of this wrapper.
+        boolean dropsUnknown = then.name().equals("java.util.Collections.reverseOrder");
         int[] unknown = new int[taken.length];
         int count = 0;
         for (int i = 0; i < taken.length; i++) {
-            if (!taken[i]) {
+            if (!taken[i] && !dropsUnknown) {
                 unknown[count++] = i;
             }
         }

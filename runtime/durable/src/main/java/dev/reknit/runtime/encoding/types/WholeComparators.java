@@ -7,6 +7,10 @@ import dev.reknit.runtime.encoding.ConstructorValues.Name;
 import dev.reknit.runtime.encoding.ConstructorValues.Origin;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.state.collections.SortedLabels;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * whole. That name keeps its meaning when the code of the comparator is edited, unlike a name for the lambda inside it.
  *
  * <p>One comparator may serve many objects, whose constructors may use it differently. A name that recovery resolves
- * from the constructed durable object is therefore used only if that object's own constructor has given it. Thread-safe.
+ * from the constructed durable object is therefore used only if that object's own constructor has given it, to the same
+ * comparator or to one with the same wrappers. Thread-safe.
  */
 public final class WholeComparators {
     /** The first index. Each comparator of a field has an even index, and its reverse the next one. */
@@ -37,12 +43,15 @@ public final class WholeComparators {
             .<Object, Names>build()
             .asMap();
 
-    /** The fields that a sorted collection of the JDK, or a view of one, belongs to. */
+    /** The fields that a sorted collection of the JDK, or a view of one, belongs to, unless it has a label. */
     private static final Map<Object, List<Name>> FIELDS = Caffeine.newBuilder()
             .weakKeys()
             .executor(Runnable::run)
             .<Object, List<Name>>build()
             .asMap();
+
+    /** One instance of each list of fields, for all collections and comparators. */
+    private static final Map<List<Name>, List<Name>> INTERNED = new ConcurrentHashMap<>();
 
     private static final class Names {
         final CopyOnWriteArrayList<Origin> origins = new CopyOnWriteArrayList<>();
@@ -51,7 +60,10 @@ public final class WholeComparators {
         volatile @Nullable Origin chosen;
 
         /** The fields that have the comparator inside a sorted collection of the JDK. */
-        final CopyOnWriteArrayList<Name> collectionFields = new CopyOnWriteArrayList<>();
+        volatile List<Name> collectionFields = List.of();
+
+        /** The classes and data of the wrappers around the lambdas; null unless this instance is a token. */
+        volatile @Nullable String wrappers;
 
         /** The name of the constant that holds the comparator, if any; null before the search. */
         volatile @Nullable List<Name> constants;
@@ -104,27 +116,43 @@ public final class WholeComparators {
         collections.forEach((collection, order) -> {
             Names names = NAMES.get(order);
             if (names != null) {
-                names.collectionFields.addIfAbsent(new Name(owner, field, 0));
-                belongsTo(collection, new Name(owner, field, 0));
+                Name name = new Name(owner, field, 0);
+                synchronized (names) {
+                    names.collectionFields = with(names.collectionFields, name);
+                }
+                belongsTo(collection, name);
             }
         });
     }
 
     /** Returns whether a value is a sorted collection, or may be a view of one, that belongs to no field yet. */
     public static boolean isUnassignedCollection(@Nullable Object value) {
-        return (value instanceof Collection || value instanceof Map) && !FIELDS.containsKey(value);
+        return (value instanceof Collection || value instanceof Map)
+                && fieldsOf(value).isEmpty();
     }
 
-    /** Notes the sorted collections that recovery or a call has put into a field, in place of those of the constructor. */
-    public static void reassigned(@Nullable Object value, String owner, String field) {
+    /**
+     * Notes the sorted collections that recovery or a call has put into a field, in place of those of the constructor.
+     *
+     * @param searches keeps the search of each field, so that objects which many holders share are visited once
+     */
+    public static void reassigned(@Nullable Object value, String owner, String field, Map<Name, StateWriter> searches) {
         Name name = new Name(owner, field, 0);
         if (value instanceof Collection || value instanceof Map) {
             belongsTo(value, name);
         }
         if (!(value instanceof TreeSet || value instanceof TreeMap)) { // These need no search.
-            Map<Object, Object> collections = new IdentityHashMap<>(1);
-            var unused = indexed(value, collections);
-            collections.keySet().forEach(each -> belongsTo(each, name));
+            StateWriter search =
+                    searches.computeIfAbsent(name, any -> new StateWriter(new ClassTable(), new CallNumbers()) {
+                        @Override
+                        public void putComparator(Object collection, @Nullable Comparator<?> order) {
+                            if (order != null) {
+                                belongsTo(collection, name);
+                            }
+                        }
+                    });
+            search.cutTo(0);
+            ComparatorSearch.search(value, search, Comparator.class::isInstance);
         }
     }
 
@@ -133,11 +161,25 @@ public final class WholeComparators {
     }
 
     private static void belongsTo(Object collection, Name field) {
-        FIELDS.merge(
-                collection,
-                List.of(field),
-                (known, added) ->
-                        Stream.concat(known.stream(), added.stream()).distinct().toList());
+        List<Name> fields = with(fieldsOf(collection), field);
+        if (!SortedLabels.set(collection, fields)) {
+            FIELDS.put(collection, fields);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // Only this class sets labels.
+    private static List<Name> fieldsOf(Object collection) {
+        Object label = SortedLabels.get(collection);
+        return label != null ? (List<Name>) label : FIELDS.getOrDefault(collection, List.of());
+    }
+
+    private static List<Name> with(List<Name> fields, Name added) {
+        if (fields.contains(added)) {
+            return fields;
+        }
+        List<Name> more = new ArrayList<>(fields);
+        more.add(added);
+        return INTERNED.computeIfAbsent(more, List::copyOf);
     }
 
     /**
@@ -151,7 +193,7 @@ public final class WholeComparators {
         Names names = NAMES.get(order);
         if (names == null
                 || !contains(names.collectionFields, name)
-                || (collection != null && contains(FIELDS.getOrDefault(collection, List.of()), name))) {
+                || (collection != null && contains(fieldsOf(collection), name))) {
             return null;
         }
         List<Name> constants = names.constants;
@@ -179,11 +221,52 @@ public final class WholeComparators {
                 && constantInstead(order, chosen == null ? fields.get(0) : chosen.name(), collection, types) != null;
     }
 
-    /** Replaces comparators by tokens of their identity, which do not keep alive what a lambda has captured. */
-    public static Map<Name, Object> tokens(Map<Name, Object> values) {
-        Map<Name, Object> tokens = new HashMap<>();
-        values.forEach((name, value) -> tokens.computeIfAbsent(name, any -> NAMES.get(value)));
-        return Map.copyOf(tokens);
+    /** Adds tokens for the identities of a field's comparators. They do not keep alive what a lambda has captured. */
+    public static void addTokens(@Nullable Object value, String owner, String field, Map<Name, Object> tokens) {
+        indexed(value).forEach((index, order) -> {
+            Names names = NAMES.get(order);
+            if (names != null) {
+                tokens.put(new Name(owner, field, index), names);
+                if (names.wrappers == null) {
+                    names.wrappers = wrappers(order);
+                }
+            }
+        });
+    }
+
+    private static String wrappers(Object order) {
+        if (Serializers.of(order.getClass()) instanceof RefusedSerializer) {
+            return "";
+        }
+        StringBuilder classes = new StringBuilder();
+        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers()) {
+            @Override
+            public void putReference(@Nullable Object each) {
+                classes.append(each == null ? null : each.getClass().getName());
+                super.putReference(each);
+            }
+        };
+        ComparatorSearch.search(order, to, any -> false);
+        return (classes + new String(to.bytes(), 0, to.length(), StandardCharsets.ISO_8859_1)).intern();
+    }
+
+    /**
+     * Returns the name that another durable object has given to a comparator, if this object's comparator of that name has
+     * the same wrappers. The names of the lambdas inside would mean the same, but only until the wrappers are edited.
+     */
+    private static @Nullable Origin ofAnotherObject(Names names, StateWriter to) {
+        StateTypes types = to.types();
+        String wrappers = names.wrappers;
+        for (Origin each : names.origins) {
+            if (types != null
+                    && wrappers != null
+                    && each.isResolvable(to)
+                    && types.constructedToken(each.name()) instanceof Names own
+                    && wrappers.equals(own.wrappers)) {
+                return each;
+            }
+        }
+        return null;
     }
 
     private static boolean applies(Origin origin, Names names, StateWriter to) {
@@ -261,6 +344,7 @@ public final class WholeComparators {
                 names.chosen = origin;
             }
         }
+        origin = origin == null ? ofAnotherObject(names, to) : origin;
         return origin == null ? null : origin.name();
     }
 

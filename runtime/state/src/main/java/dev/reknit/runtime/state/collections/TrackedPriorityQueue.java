@@ -37,6 +37,9 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     private transient volatile long mark;
 
+    /** See {@link SortedLabels}. */
+    transient @Nullable Object label;
+
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {

@@ -37,6 +37,9 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     private transient volatile long mark;
 
+    /** See {@link SortedLabels}. */
+    transient @Nullable Object label;
+
     {
         long newborn = UndoLog.newborn(); // The initial mark; 0 unless created in a call on a durable object.
         if (newborn != 0) {
