@@ -177,7 +177,7 @@ class ArchitectureTest {
     void annotations_dependOnNothing() {
         classes()
                 .that()
-                .resideInAPackage("dev.reknit")
+                .resideInAnyPackage("dev.reknit", "dev.reknit.preset")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(with(JDK_AND_NULLNESS, "dev.reknit"))
@@ -194,6 +194,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(with(
                         JDK_AND_NULLNESS,
                         "dev.reknit",
+                        "dev.reknit.preset",
                         "dev.reknit.runtime..",
                         "javax.crypto..",
                         "javax.management..",
@@ -247,6 +248,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(with(
                         JDK_AND_NULLNESS,
                         "dev.reknit",
+                        "dev.reknit.preset",
                         "dev.reknit.runtime..",
                         "dev.reknit.weaver..",
                         "net.bytebuddy.."))
@@ -312,6 +314,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(with(
                         JDK_AND_NULLNESS,
                         "dev.reknit",
+                        "dev.reknit.preset",
                         "dev.reknit.runtime..",
                         "dev.reknit.aspectj..",
                         "org.aspectj.lang.."))
