@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Workflows {
     private Workflows() {}
 
-    /** The registration of a receiver. */
+    /** The registration of a receiver: the object on which the runs of its workflows execute. */
     public interface Serving extends AutoCloseable {
         /** Stops serving. Steps in progress finish, and their runs resume wherever the workflow is served next. */
         @Override
@@ -23,7 +23,7 @@ public final class Workflows {
     /** A call of one workflow method. */
     @FunctionalInterface
     public interface Call {
-        /** Calls the method, whose result is null or zero here. */
+        /** Calls the method. Its body executes later, so this call returns only null, zero or false. */
         void run() throws Exception;
     }
 
@@ -139,11 +139,11 @@ public final class Workflows {
      * @param name identifies the change within its workflow
      */
     public static boolean patched(String name) {
-        return Engines.patched(name, true);
+        return Engines.patched(name, /* enabled= */ true);
     }
 
     /**
-     * Like {@link #patched(String)}, with a way back.
+     * Like {@link #patched(String)}, with a switch that stops the rollout.
      *
      * @param enabled whether further runs take the patch; it may change at any time, and differ between processes. Runs
      *     that have taken the patch keep it

@@ -45,14 +45,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engines of an environment, one for each store. A woven call arrives from {@link WorkflowLayers}; {@code Served}
- * begins its run, {@code Execution} replays and extends the history, and {@code StepCall} handles each step.
- * Thread-safe.
+ * The engines of an environment, one for each store, and the implementation of {@link Workflows}. A woven call arrives
+ * from {@link WorkflowLayers}; {@code Served} begins its run, {@code Execution} replays and extends the history, and
+ * {@code StepCall} handles each step. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Engines {
-    private static final int MAX_TOPIC = 200;
+    private static final int MAX_NAME_LENGTH = 200;
 
     /** Collects the run that the argument of {@link #start} begins. */
     private static final ThreadLocal<@Nullable List<WorkflowRun>> STARTED = new ThreadLocal<>();
@@ -160,7 +160,7 @@ public final class Engines {
             stores.drainFirst(this::close);
         }
         if (stores.replicated(name, loader) == null && stores.shared(name, loader) == null) {
-            stores.named(name, loader);
+            stores.named(name, loader); // Opens the store, with the application's class loader.
             return new FolderRunStore(name);
         }
         for (RunStoreProvider each : Parts.of(RunStoreProvider.class, loader)) {
@@ -181,6 +181,10 @@ public final class Engines {
         }
     }
 
+    /**
+     * Handles the application's call of a workflow method. Within a body, the call is only captured, for a child or a
+     * continuation. Within {@link #start}, it begins a background run. Otherwise it waits for the run's outcome.
+     */
     static @Nullable Object call(Operation workflow, @Nullable Object self, @Nullable Object[] arguments) {
         Engine engine = visible().get(workflow.workflow().store());
         Served served = engine == null ? null : engine.served.get(workflow.versionedName());
@@ -200,16 +204,17 @@ public final class Engines {
                 throw new RefusedCallException(workflow.name()
                         + " is called in a transaction, which cannot roll back its steps. Use Workflows.start");
             }
-            return served.begin(arguments, true).await(Long.MAX_VALUE, served.engine.settings.executes());
+            return served.begin(arguments, /* direct= */ true).await(Long.MAX_VALUE, served.engine.settings.executes());
         }
         if (!started.isEmpty()) {
             throw new RefusedCallException("Workflows.start has already started a run. Call it once for each");
         }
         checkCanCommit("The start of " + workflow.name());
-        started.add(served.begin(arguments, false));
+        started.add(served.begin(arguments, /* direct= */ false));
         return Failures.zero(workflow.method.getReturnType());
     }
 
+    /** Rejects a write within a checkpointed call or foreign transaction, whose rollback would not undo it. */
     private static void checkCanCommit(String subject) {
         if (!CallingThread.inOwnTransaction() && (UndoLog.current() != null || CallingThread.inTransaction())) {
             throw new RefusedCallException(
@@ -242,21 +247,23 @@ public final class Engines {
 
     /** Implements {@link Workflows#sleep}. */
     public static void sleep(Duration duration) {
-        body("sleep").waits.sleep(duration);
+        requireBody("sleep").waits.sleep(duration);
     }
 
     /** Implements {@link Workflows#receive}. */
     public static <T> Optional<T> receive(String name, Class<T> type, Duration timeout) {
-        return body("receive").waits.receive(checkedTopic(name), Objects.requireNonNull(type, "type"), timeout);
+        return requireBody("receive")
+                .waits
+                .receive(checkedMessageName(name), Objects.requireNonNull(type, "type"), timeout);
     }
 
     /** Implements {@link Workflows#patched(String, boolean)}. */
     public static boolean patched(String name, boolean enabled) {
         if (isInvalidName(name)) {
-            throw new Misuse.Argument("The name of a patch must have 1 to " + MAX_TOPIC
+            throw new Misuse.Argument("The name of a patch must have 1 to " + MAX_NAME_LENGTH
                     + " characters, and no control characters or unpaired surrogates. Use a constant");
         }
-        return body("patched").patches.isPatched(name, enabled);
+        return requireBody("patched").patches.isPatched(name, enabled);
     }
 
     /** Implements {@link Workflows#isReplaying}. */
@@ -267,27 +274,27 @@ public final class Engines {
 
     /** Implements {@link Workflows#startChild}. */
     public static <T extends @Nullable Object> ChildRun<T> startChild(Callable<T> call) {
-        return body("startChild").children.start(call);
+        return requireBody("startChild").children.start(call);
     }
 
     /** Implements {@link Workflows#awaitFirst}. */
     public static <C extends ChildRun<?>> Optional<C> awaitFirst(Collection<C> children, Duration timeout) {
-        return body("awaitFirst").children.awaitFirst(children, timeout);
+        return requireBody("awaitFirst").children.awaitFirst(children, timeout);
     }
 
     /** Implements {@link Workflows#publish}. */
     public static void publish(Object value) {
-        body("publish")
+        requireBody("publish")
                 .publish(Objects.requireNonNull(
                         value, "The published value is null. Publish a value, such as a string"));
     }
 
     /** Implements {@link Workflows#continueWith}, and returns the error that the caller must throw. */
     public static Error continueWith(Workflows.Call call) {
-        return body("continueWith").continuation.request(call);
+        return requireBody("continueWith").continuation.request(call);
     }
 
-    private static Execution body(String method) {
+    private static Execution requireBody(String method) {
         Execution execution = Execution.current();
         if (execution == null) {
             throw new Misuse.Place("Workflows." + method
@@ -305,19 +312,21 @@ public final class Engines {
         Objects.requireNonNull(payload, "The payload is null. Send a value, such as true");
         Objects.requireNonNull(id, "The id of the message is null. Omit it to send without deduplication");
         checkCanCommit("The message for " + workflow);
-        return named(workflow).send(Operation.keyText(workflow, key), checkedTopic(name), payload, id);
+        return named(workflow).send(Operation.keyText(workflow, key), checkedMessageName(name), payload, id);
     }
 
-    private static String checkedTopic(String name) {
+    private static String checkedMessageName(String name) {
         if (isInvalidName(name)) {
-            throw new Misuse.Argument("The name of a message must have 1 to " + MAX_TOPIC
+            throw new Misuse.Argument("The name of a message must have 1 to " + MAX_NAME_LENGTH
                     + " characters, and no control characters or unpaired surrogates. Pass data in the payload");
         }
         return name;
     }
 
     private static boolean isInvalidName(String name) {
-        return name.isEmpty() || name.length() > MAX_TOPIC || name.codePoints().anyMatch(Engines::isUnstorable);
+        return name.isEmpty()
+                || name.length() > MAX_NAME_LENGTH
+                || name.codePoints().anyMatch(Engines::isUnstorable);
     }
 
     private static boolean isUnstorable(int codePoint) {

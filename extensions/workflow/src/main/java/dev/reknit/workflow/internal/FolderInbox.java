@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of a folder store, each in the shard of its run. Under the shard's lock, inserting a message checks for
- * a waiting run, and releasing a run checks for a message, so no wake-up is lost.
+ * a waiting run, and releasing a run checks for a message, so no wake-up is lost. A {@link Letter} is the stored form
+ * of a message.
  */
 record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
     @Override
@@ -23,12 +24,14 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         RunShard shard = store.shard(message.key());
         String id = FolderRunStore.id(message.name(), message.key());
         StoredRun run = store.find(message.name(), message.key());
-        boolean joins = CallingThread.inOwnTransaction();
+        boolean inTransaction = CallingThread.inOwnTransaction();
+        // The lambda tests for a duplicate. The messages of a run that this transaction replaces do not count. Unlike
+        // readHere, read does not keep the shard locked until the caller's transaction commits.
         boolean isNew = store.staging.send(
                 shard.number,
                 Letter.of(message),
                 () -> !store.staging.replaces(id)
-                        && (joins
+                        && (inTransaction
                                 ? store.read(shard, locked -> locked.hasLetter(message))
                                 : FolderRunStore.readHere(shard, locked -> locked.hasLetter(message))));
         if (!isNew) {
@@ -37,6 +40,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         return run != null && run.state().hasEnded() ? Delivery.RUN_ENDED : Delivery.ACCEPTED;
     }
 
+    /** Adds a message that {@link Staging} has buffered, and wakes its run if that waits for it. */
     void insert(Letter letter) {
         RunShard shard = store.shard(letter.key());
         String id = FolderRunStore.id(letter.name(), letter.key());
@@ -69,7 +73,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
 
     @Override
     public boolean wakeReceivers() {
-        return false;
+        return false; // Inserting a message has already woken its run.
     }
 
     @Override
@@ -77,12 +81,12 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         long now = store.now();
         int purged = 0;
         for (RunShard each : store.shards) {
-            List<Letter> early = new ArrayList<>();
+            List<Letter> withoutRun = new ArrayList<>();
             store.read(each, shard -> {
-                shard.forEachEarlyLetter(early::add);
+                shard.forEachEarlyLetter(withoutRun::add);
                 return true;
             });
-            List<Letter> expired = early.stream()
+            List<Letter> expired = withoutRun.stream()
                     .filter(letter -> letter.expires() <= now)
                     .limit(limit - purged)
                     .toList();

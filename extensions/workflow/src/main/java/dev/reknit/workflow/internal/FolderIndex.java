@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's view of a folder store. This process is the store's only owner, so the slow steps are kept only in
- * memory.
+ * The operator's view of a folder store. This process is the store's only owner, so the slow steps, which have been
+ * executing for a second or more, are kept only in memory.
  */
 final class FolderIndex implements RunStore.Index {
     private final FolderRunStore store;
@@ -34,6 +34,7 @@ final class FolderIndex implements RunStore.Index {
                 shard.forEach(run -> {
                     RunReader.Run view = RunViews.of(run);
                     RunShard.Entry last = shard.last(run);
+                    // A full page takes only a run that sorts before its last one.
                     if (query.matches(view, last == null ? run.created() : last.time())
                             && (page.size() < limit || page.higherKey(view) != null)) {
                         page.put(view, row(shard, run));

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes copied runs into a store that one process owns, and that has none yet. Not thread-safe.
+ * Writes the runs and messages of a copied store into a folder store that has no runs yet. Not thread-safe.
  */
 final class FolderRunSink implements RunStore.Sink {
     /** The number of runs or messages of one shard that commit together. */
@@ -29,7 +29,7 @@ final class FolderRunSink implements RunStore.Sink {
         List<RunShard.Entry> entries = history.stream().map(RunShard.Entry::of).toList();
         add(shard, () -> {
             entries.forEach(each -> shard.append(run.id(), each));
-            shard.put(FolderRunStore.id(run.name(), run.key()), run, null);
+            shard.put(FolderRunStore.id(run.name(), run.key()), run, /* owner= */ null);
         });
     }
 

@@ -38,21 +38,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds runs in a few durable objects of a store that one process owns. In-memory queues record when each run is due.
- * They may have stale entries, so each entry is checked under the lock of its shard.
+ * Holds runs in a few durable objects, the shards, of a store that one process owns. New runs and messages reach their
+ * shard through {@link Staging}. In-memory queues record when each run is due. They may have stale entries, so each
+ * entry is checked under the lock of its shard.
  *
  * @hidden Internal; not part of the API.
  */
 public final class FolderRunStore implements RunStore {
     private static final int SHARDS = 16;
-    private static final String ENDED = "";
+    private static final String ENDED_QUEUE = "";
     private static final Comparator<StoredRun> BY_KEY =
             Comparator.comparing(StoredRun::name).thenComparing(StoredRun::key);
     private static final Comparator<StoredRun> BY_DUE = Comparator.comparingLong(StoredRun::due)
             .thenComparing(StoredRun::id)
             .thenComparingLong(StoredRun::epoch);
 
+    /** Identifies this opening of the store as the owner of runs, so that ownership ends with the process. */
     private final UUID session = UUID.randomUUID();
+
     final Environment environment = Environment.current();
     private final FolderInbox inbox = new FolderInbox(this);
     private final FolderIndex index = new FolderIndex(this);
@@ -62,12 +65,12 @@ public final class FolderRunStore implements RunStore {
     /** The queues of unowned runs by workflow, and one further queue for the runs that have ended. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
 
-    private final Map<String, String> marks = new ConcurrentHashMap<>();
-    private volatile LongSupplier ahead = () -> 0;
+    private final Map<String, String> patchMarks = new ConcurrentHashMap<>();
+    private volatile LongSupplier testOffsetMillis = () -> 0;
 
     private volatile boolean paused;
 
-    /** False once no restored run is left, so that the shards need not be asked. */
+    /** False once no run from a backup waits for an operator, so that the shards need not be asked. */
     private volatile boolean mayHaveRestored = true;
 
     /** Recovers the runs of a named store. */
@@ -101,6 +104,7 @@ public final class FolderRunStore implements RunStore {
         return new FolderRunSink(store);
     }
 
+    /** Returns the key of a run in the maps of its shard, which is unrelated to {@link StoredRun#id}. */
     static String id(String name, String key) {
         return name.length() + ":" + name + key;
     }
@@ -113,12 +117,13 @@ public final class FolderRunStore implements RunStore {
         return shards.get(Math.floorMod(key.hashCode(), SHARDS));
     }
 
+    /** Changes a shard atomically. Staged writes come first, so that shards are locked in ascending order. */
     <T> T change(RunShard shard, Function<RunShard, T> work) {
         staging.insertUpTo(shard.number);
         AtomicReference<T> result = new AtomicReference<>();
         shard.change(() -> {
             T value = work.apply(shard);
-            unlogged(() -> result.set(value));
+            withoutUndoLog(() -> result.set(value));
         });
         return Objects.requireNonNull(result.get());
     }
@@ -126,12 +131,12 @@ public final class FolderRunStore implements RunStore {
     /** Reads a shard on this thread. A transaction keeps the shard locked until its commit. */
     static <T> T readHere(RunShard shard, Function<RunShard, T> work) {
         AtomicReference<T> result = new AtomicReference<>();
-        shard.read(() -> unlogged(() -> result.set(work.apply(shard))));
+        shard.read(() -> withoutUndoLog(() -> result.set(work.apply(shard))));
         return Objects.requireNonNull(result.get());
     }
 
     /** Runs work that changes no shard. A write to any other object would count as a change, and cause a checkpoint. */
-    private static void unlogged(Runnable work) {
+    private static void withoutUndoLog(Runnable work) {
         UndoLog paused = UndoLog.pause();
         try {
             work.run();
@@ -177,7 +182,7 @@ public final class FolderRunStore implements RunStore {
 
     private void enqueue(StoredRun run) {
         if (run.state() != RunState.BLOCKED) {
-            queue(run.isActive() ? run.workflow() : ENDED).add(run);
+            queue(run.isActive() ? run.workflow() : ENDED_QUEUE).add(run);
         }
     }
 
@@ -231,12 +236,13 @@ public final class FolderRunStore implements RunStore {
                 reason);
     }
 
+    /** Rereads a run; null if it was deleted, or another run has taken its key. */
     private static @Nullable StoredRun current(RunShard shard, StoredRun run) {
         StoredRun current = shard.get(id(run));
         return current != null && current.id().equals(run.id()) ? current : null;
     }
 
-    private StoredRun owned(RunShard shard, StoredRun run) {
+    private StoredRun requireOwned(RunShard shard, StoredRun run) {
         StoredRun current = current(shard, run);
         if (current == null || current.epoch() != run.epoch() || !shard.isOwned(run, session)) {
             throw new FencedException(run);
@@ -246,12 +252,12 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public void putAhead(LongSupplier millis) {
-        ahead = millis;
+        testOffsetMillis = millis;
     }
 
     @Override
     public long now() {
-        return environment.clock().instant().toEpochMilli() + ahead.getAsLong();
+        return environment.clock().instant().toEpochMilli() + testOffsetMillis.getAsLong();
     }
 
     @Override
@@ -268,6 +274,7 @@ public final class FolderRunStore implements RunStore {
         StoredRun run = start.run();
         RunShard shard = shard(run.key());
         String id = id(run);
+        // Unlike readHere, find does not keep the shard locked until the caller's transaction commits.
         Supplier<@Nullable StoredRun> existing = CallingThread.inOwnTransaction()
                 ? () -> find(run.name(), run.key())
                 : () -> readHere(shard, locked -> Optional.ofNullable(locked.get(id)))
@@ -295,7 +302,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public void markClaims(String workflow, String mark) {
-        marks.compute(workflow, (any, before) -> mark.isEmpty() ? null : mark);
+        patchMarks.compute(workflow, (any, before) -> mark.isEmpty() ? null : mark);
     }
 
     @Override
@@ -306,12 +313,12 @@ public final class FolderRunStore implements RunStore {
     @Override
     public boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
         return change(shard(run.key()), shard -> {
-            StoredRun current = owned(shard, run);
+            StoredRun current = requireOwned(shard, run);
             shard.append(run.id(), RunShard.Entry.of(record));
             if (current.state() != state
                     || current.claims() != 0
                     || !current.reason().equals(reason)) {
-                put(shard, changed(current, state, current.due(), current.epoch(), 0, reason), true);
+                put(shard, changed(current, state, current.due(), current.epoch(), 0, reason), /* owned= */ true);
             }
             return current.cancelled();
         });
@@ -320,14 +327,14 @@ public final class FolderRunStore implements RunStore {
     @Override
     public void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last) {
         change(shard(run.key()), shard -> {
-            StoredRun current = owned(shard, run);
+            StoredRun current = requireOwned(shard, run);
             if (last != null) {
                 shard.append(run.id(), RunShard.Entry.of(last));
             }
             boolean wakes = state == RunState.WAITING
                     && (current.cancelled() || shard.hasUnreceived(id(run), run.id(), reason));
             long next = wakes ? now() : due;
-            return put(shard, changed(current, state, next, current.epoch(), 0, reason), false);
+            return put(shard, changed(current, state, next, current.epoch(), 0, reason), /* owned= */ false);
         });
     }
 
@@ -344,10 +351,10 @@ public final class FolderRunStore implements RunStore {
     public void truncate(StoredRun run, int version, int records, Set<UUID> retired) {
         long now = now();
         change(shard(run.key()), shard -> {
-            StoredRun current = owned(shard, run);
+            StoredRun current = requireOwned(shard, run);
             shard.truncate(run.id(), records);
             retired.forEach(each -> shard.retireLetter(run, each, now));
-            return put(shard, current.withVersion(version), true);
+            return put(shard, current.withVersion(version), /* owned= */ true);
         });
     }
 
@@ -361,7 +368,7 @@ public final class FolderRunStore implements RunStore {
             }
             next.forEach(each -> queue(each.workflow()).remove(each));
             try {
-                claimed.addAll(takeAll(next));
+                claimed.addAll(claimAll(next));
             } catch (RuntimeException failure) {
                 next.forEach(this::enqueue);
                 throw failure;
@@ -386,11 +393,12 @@ public final class FolderRunStore implements RunStore {
     }
 
     /** Claims the given runs in a single commit. */
-    private List<StoredRun> takeAll(List<StoredRun> candidates) {
+    private List<StoredRun> claimAll(List<StoredRun> candidates) {
         return change(
                 shard(candidates.get(0).key()),
                 first -> candidates.stream()
-                        .flatMap(each -> change(shard(each.key()), shard -> take(shard, current(shard, each))).stream())
+                        .flatMap(each ->
+                                change(shard(each.key()), shard -> tryClaim(shard, current(shard, each))).stream())
                         .toList());
     }
 
@@ -398,11 +406,11 @@ public final class FolderRunStore implements RunStore {
     public @Nullable StoredRun claim(String name, String key) {
         return paused
                 ? null
-                : change(shard(key), shard -> take(shard, shard.get(id(name, key))))
+                : change(shard(key), shard -> tryClaim(shard, shard.get(id(name, key))))
                         .orElse(null);
     }
 
-    private Optional<StoredRun> take(RunShard shard, @Nullable StoredRun run) {
+    private Optional<StoredRun> tryClaim(RunShard shard, @Nullable StoredRun run) {
         if (run == null || !run.isActive() || shard.isOwned(run, session) || shard.isRestored(run)) {
             return Optional.empty();
         }
@@ -411,8 +419,9 @@ public final class FolderRunStore implements RunStore {
             return Optional.empty();
         }
         RunState state = run.state() == RunState.WAITING ? RunState.RUNNING : run.state();
-        String reason = marks.getOrDefault(run.workflow(), "") + run.reason();
-        return Optional.of(put(shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, reason), true));
+        String reason = patchMarks.getOrDefault(run.workflow(), "") + run.reason();
+        return Optional.of(put(
+                shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, reason), /* owned= */ true));
     }
 
     @Override
@@ -524,7 +533,7 @@ public final class FolderRunStore implements RunStore {
                 return false;
             }
             shard.truncate(run.id(), records);
-            put(shard, changed(run, state, due, run.epoch() + 1, 0, reason), false);
+            put(shard, changed(run, state, due, run.epoch() + 1, 0, reason), /* owned= */ false);
             return true;
         });
     }
@@ -546,14 +555,14 @@ public final class FolderRunStore implements RunStore {
     @Override
     public int purge(int limit) {
         int purged = 0;
-        for (var batch : due(ENDED)
+        for (var batch : due(ENDED_QUEUE)
                 .limit(limit)
                 .collect(Collectors.groupingBy(each -> shard(each.key())))
                 .entrySet()) {
             List<Message> lost = new ArrayList<>();
             purged += change(batch.getKey(), shard -> removeExpired(shard, batch.getValue(), lost));
             UnreadMessages.reportExpired(lost, environment);
-            batch.getValue().forEach(queue(ENDED)::remove);
+            batch.getValue().forEach(queue(ENDED_QUEUE)::remove);
         }
         return purged;
     }

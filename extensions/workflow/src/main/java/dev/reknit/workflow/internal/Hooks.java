@@ -38,7 +38,7 @@ public final class Hooks {
      */
     @FunctionalInterface
     public interface RecordListener {
-        /** Called before a record is written, and again when it is durable. A continuation does not reset the index. */
+        /** Called before a record is written, and again when it is durable. The index counts all records of the run. */
         void onRecord(String name, String key, int index, boolean durable);
     }
 }

@@ -127,7 +127,7 @@ public final class Operations implements WorkflowsMXBean {
     @Internal
     public void apply(Action action, StoredRun run) {
         switch (action) {
-            case RETRY -> retry(run, false);
+            case RETRY -> retry(run, /* force= */ false);
             case CANCEL -> cancel(run);
             case ABANDON -> abandon(run);
             case DELETE -> delete(run);
@@ -136,12 +136,12 @@ public final class Operations implements WorkflowsMXBean {
 
     @Override
     public void retry(String name, String key) {
-        retry(existing(name, key), false);
+        retry(existing(name, key), /* force= */ false);
     }
 
     @Override
     public void forceRetry(String name, String key) {
-        retry(existing(name, key), true);
+        retry(existing(name, key), /* force= */ true);
     }
 
     @Override
@@ -153,12 +153,15 @@ public final class Operations implements WorkflowsMXBean {
                 .toList();
     }
 
-    /** Returns why a retry of a run could continue past a compensation; empty if it cannot. */
+    /**
+     * Returns why a retry must be forced; empty if it need not. The steps that a {@code catch} or {@code finally} block
+     * has called may have reversed the run's work.
+     */
     private String riskOfRetry(StoredRun run) {
         if (run.state() != RunState.BLOCKED) {
             return "";
         }
-        List<String> later = stepsOfHandler(store.index().records(run));
+        List<String> later = stepsAfterBlockingStep(store.index().records(run));
         return later.isEmpty()
                 ? ""
                 : "After the failed step, its body has called " + String.join(", ", later)
@@ -185,7 +188,7 @@ public final class Operations implements WorkflowsMXBean {
     /** Returns whether only {@link #forceRetry} resumes a run. */
     public static boolean needsForce(Report report) {
         return report.summary().run().state() == RunState.BLOCKED
-                && !stepsOfHandler(report.records().stream()
+                && !stepsAfterBlockingStep(report.records().stream()
                                 .map(Detail::entry)
                                 .map(Operations::withoutPayload)
                                 .toList())
@@ -197,8 +200,8 @@ public final class Operations implements WorkflowsMXBean {
                 0, entry.position(), Kind.valueOf(entry.kind()), entry.name(), entry.time(), 0, "", new byte[0]);
     }
 
-    /** Returns the steps that the body has called after the step that blocks its run. */
-    private static List<String> stepsOfHandler(List<StoredRecord> history) {
+    /** Returns the steps that the body has called after the step that blocks its run; none if no step does. */
+    private static List<String> stepsAfterBlockingStep(List<StoredRecord> history) {
         StoredRecord last = history.isEmpty() ? null : history.get(history.size() - 1);
         return last == null || last.kind() != Kind.BLOCK || last.position() == 0
                 ? List.of()
@@ -212,7 +215,10 @@ public final class Operations implements WorkflowsMXBean {
         return child == null ? "" : child.whyNotRetried(store, run, force);
     }
 
-    /** Accepts a parent whose child cannot be resumed, because only a replay shows whether its code now handles that. */
+    /**
+     * Makes a run due again. Also accepts a parent whose failed child cannot be resumed, because only a replay shows
+     * whether the parent's code now catches that failure.
+     */
     @Internal
     public void retry(StoredRun run, boolean force) {
         String risk = force ? "" : riskOfRetry(run);

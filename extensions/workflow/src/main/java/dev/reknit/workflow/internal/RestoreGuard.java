@@ -9,8 +9,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a restored or copied store by the absence of {@link StoreLayout#WORKFLOWS}, which is created before the first
- * run. A restore therefore needs neither keys nor any knowledge of the store's content.
+ * Detects a restored or copied store by the absence of the marker file {@link StoreLayout#WORKFLOWS}, which is created
+ * before the first run, and which a restore deletes. A restore therefore needs neither encryption keys nor any
+ * knowledge of the store's content.
  */
 final class RestoreGuard {
     private final @Nullable Folder folder;

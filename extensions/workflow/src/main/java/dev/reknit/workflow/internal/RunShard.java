@@ -22,8 +22,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and
- * {@link #read}.
+ * A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and {@link
+ * #read}. A {@code String id} combines the workflow's name and the run's key, and a {@code UUID run} is the {@link
+ * StoredRun#id}.
  */
 @Checkpointed(name = "reknit.runs", journal = JournalMode.EFFECTS)
 final class RunShard implements StoreChoice {
@@ -45,7 +46,7 @@ final class RunShard implements StoreChoice {
 
     private boolean paused;
 
-    /** A message whose payload is immutable. */
+    /** The stored form of a message. Its payload is a string with one character for each byte, to be immutable. */
     record Letter(UUID id, String name, String key, String topic, long sent, long expires, String payload) {
         static Letter of(RunStore.Message from) {
             return new Letter(
@@ -109,7 +110,8 @@ final class RunShard implements StoreChoice {
     /**
      * Makes changes that commit together, with the surrounding transaction if there is one. The work does not get the
      * shard as an argument, because passing it to unwoven code would copy all of its runs. It
-     * returns no result, because a result would be watched for changes, with a timer, although all are immutable.
+     * returns no result, because a timer would then check that result for later changes, although runs and records are
+     * immutable.
      */
     @Atomic
     void change(Runnable work) {
@@ -153,7 +155,7 @@ final class RunShard implements StoreChoice {
         return entries.isEmpty() ? null : entries.get(entries.size() - 1);
     }
 
-    /** Returns whether a message with the same id is stored, or was retired. */
+    /** Returns whether a message with the same id is stored, or was {@linkplain #retireLetter retired}. */
     boolean hasLetter(RunStore.Message message) {
         String retired = FolderRunStore.id(message.name() + RunStore.Message.RETIRED, message.key());
         return letters.getOrDefault(FolderRunStore.id(message.name(), message.key()), Map.of())
@@ -220,7 +222,7 @@ final class RunShard implements StoreChoice {
         }
     }
 
-    /** Keeps only the id of a message, until a time. */
+    /** Replaces a message by an empty one with its id, which rejects duplicates for the run's retention time. */
     void retireLetter(StoredRun run, UUID letter, long now) {
         String name = run.name() + RunStore.Message.RETIRED;
         removeLetter(FolderRunStore.id(run.name(), run.key()), letter);

@@ -49,7 +49,7 @@ public interface RunStore extends AutoCloseable {
     default void checkJoinable() {}
 
     /**
-     * Appends a record, sets the state and resets the claims.
+     * Appends a record, sets the state and resets the count of claims.
      *
      * @return whether cancellation was requested
      */
@@ -61,15 +61,16 @@ public interface RunStore extends AutoCloseable {
     }
 
     /**
-     * Lets each further claim put a string before the reason of its run.
+     * Sets a prefix that each further claim adds to the {@link StoredRun#reason} of its run. The prefix lists the
+     * patches in this process's code; see {@code PatchMarks}.
      *
      * @param workflow a value of {@link StoredRun#workflow}
      */
     default void markClaims(String workflow, String mark) {}
 
     /**
-     * Gives up ownership to wait, block or end, resets the claims, and appends a last record if there is one. A run
-     * that becomes WAITING is due at once if its cancellation was requested.
+     * Gives up ownership to wait, block or end, resets the count of claims, and appends a last record if there is one.
+     * A run that becomes WAITING is due at once if its cancellation was requested.
      */
     void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last);
 
@@ -211,7 +212,10 @@ public interface RunStore extends AutoCloseable {
         /** The topic of a child's outcome, and of a retired message. An application cannot use it. */
         public static final String INTERNAL = "";
 
-        /** Follows the workflow's name in a retired message, which therefore has no run, and expires. */
+        /**
+         * The suffix of the workflow's name in a message that {@link RunStore#truncate} has retired. No run has such a
+         * name, so the message expires.
+         */
         public static final String RETIRED = "\t";
 
         @Internal

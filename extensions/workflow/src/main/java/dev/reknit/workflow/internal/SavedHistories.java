@@ -65,25 +65,25 @@ public final class SavedHistories {
                 Base64.getUrlEncoder().withoutPadding().encodeToString(record.payload()));
     }
 
-    private static StoredRecord parse(List<String> words) {
+    private static StoredRecord parse(List<String> columns) {
         return new StoredRecord(
-                Integer.parseInt(words.get(0)),
-                Integer.parseInt(words.get(1)),
-                StoredRecord.Kind.valueOf(words.get(2)),
-                words.get(3),
-                Long.parseLong(words.get(4)),
-                Integer.parseInt(words.get(5)),
-                words.get(6),
-                Base64.getUrlDecoder().decode(words.get(7)));
+                Integer.parseInt(columns.get(0)),
+                Integer.parseInt(columns.get(1)),
+                StoredRecord.Kind.valueOf(columns.get(2)),
+                columns.get(3),
+                Long.parseLong(columns.get(4)),
+                Integer.parseInt(columns.get(5)),
+                columns.get(6),
+                Base64.getUrlDecoder().decode(columns.get(7)));
     }
 
-    private static String line(Object... words) {
-        return Stream.of(words)
+    private static String line(Object... columns) {
+        return Stream.of(columns)
                 .map(each -> URLEncoder.encode(each.toString(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining(","));
     }
 
-    private static List<String> words(String line) {
+    private static List<String> columns(String line) {
         return Stream.of(line.split(",", -1))
                 .map(each -> URLDecoder.decode(each, StandardCharsets.UTF_8))
                 .toList();
@@ -92,14 +92,14 @@ public final class SavedHistories {
     /**
      * Replays saved lines on the served code.
      *
-     * @param place for messages
+     * @param place the origin of the lines, such as a file name, for error messages
      * @throws AssertionError if the run could not resume
      */
     public static void replay(List<String> lines, String place) {
         StoredRun run;
         List<StoredRecord> history;
         try {
-            List<String> header = words(lines.get(0));
+            List<String> header = columns(lines.get(0));
             if (!header.get(0).equals(FORMAT)) {
                 throw new IllegalArgumentException("it does not begin with " + FORMAT);
             }
@@ -116,7 +116,7 @@ public final class SavedHistories {
                     0,
                     false,
                     "");
-            history = lines.stream().skip(1).map(each -> parse(words(each))).toList();
+            history = lines.stream().skip(1).map(each -> parse(columns(each))).toList();
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw new IllegalArgumentException(
                     place + " is not a saved history. Write it with WorkflowHistories.save", malformed);
@@ -127,7 +127,7 @@ public final class SavedHistories {
                 .orElseThrow(() ->
                         new AssertionError("The run in " + place + " would not resume, because version " + run.version()
                                 + " of " + run.name() + " is not served. Keep its method, and call Workflows.serve"));
-        Execution.Verified replayed = new Execution(served, run, false).verify(history);
+        Execution.Verified replayed = new Execution(served, run, /* background= */ false).verify(history);
         Execution execution = replayed.execution();
         Halt stop = replayed.stop();
         if (stop.state == RunState.BLOCKED) {

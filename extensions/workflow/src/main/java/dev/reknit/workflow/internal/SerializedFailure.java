@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * encoded like the results of steps. The bytes begin with a list of the classes that declare no
  * {@code serialVersionUID}, so that editing those classes does not make a record unreadable.
  *
- * <p>The filter admits the classes that this release could write. It is no security boundary, because the JDK's
+ * <p>The filter admits the classes that release 965233e2 could write. It is no security boundary, because the JDK's
  * collections call the methods of their elements.
  */
 final class SerializedFailure {
@@ -75,6 +75,7 @@ final class SerializedFailure {
             for (int i = header.readInt(); i > 0; i--) {
                 unversioned.add(Map.entry(header.readUTF(), header.readLong()));
             }
+            // Replace each recorded serialVersionUID by the current one. The string has one character for each byte.
             String stream = new String(header.readAllBytes(), StandardCharsets.ISO_8859_1);
             for (Map.Entry<String, Long> each : unversioned) {
                 ObjectStreamClass now = ObjectStreamClass.lookupAny(Class.forName(each.getKey(), false, values.loader));

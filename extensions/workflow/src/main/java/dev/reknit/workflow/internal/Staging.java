@@ -62,6 +62,7 @@ final class Staging {
         });
     }
 
+    /** Runs work under the lock of a key or id. The slot is dropped once no transaction holds or awaits it. */
     private <T> T inSlot(String id, int shard, Function<StagingSlot, T> work) {
         StagingSlot slot = slots.compute(id, (any, known) -> {
             StagingSlot used = known == null ? new StagingSlot(shard) : known;
@@ -76,6 +77,7 @@ final class Staging {
         }
     }
 
+    /** Returns the slots that this thread's transaction has filled. The first call schedules their insertion. */
     private List<StagingSlot> staged() {
         return byTransaction.computeIfAbsent(Objects.requireNonNull(AtomicUnit.current()), transaction -> {
             transaction.defer(() -> insertUpTo(Integer.MAX_VALUE));

@@ -8,7 +8,7 @@ import java.io.IOException;
  * One entry in the history of a run.
  *
  * @param index its place in the history, from 0 without gaps
- * @param position the number of the step or wait, from 1; negated for its compensation; otherwise 0
+ * @param position which step or wait of the run it belongs to, from 1; -n for the compensation of step n; otherwise 0
  * @param name of the step
  * @param time epoch milliseconds by the store's clock
  * @param attempt the number of the attempt, from 1; 0 if none applies; -1 if the run was blocked between two steps
@@ -52,7 +52,10 @@ public record StoredRecord(
          * step whose programming error has ended the body, if any.
          */
         BLOCK,
-        /** The run has taken the patch with the record's name, has a parent, has continued, or has published a value. */
+        /**
+         * {@code Workflows.patched} has returned true. Links to a parent, retries of children, continuations and
+         * published values use this kind too, and differ in the record's name.
+         */
         PATCH,
         /** An operator has retried the step at this position. A replay skips the earlier records from that step on. */
         RETRY

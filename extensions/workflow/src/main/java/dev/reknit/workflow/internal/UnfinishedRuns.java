@@ -32,7 +32,7 @@ final class UnfinishedRuns {
     /** The runs that would not resume, by the reason. */
     private final Map<String, List<String>> stuck = new TreeMap<>();
 
-    /** The runs that take the old branch, by the name of the patch. */
+    /** The runs for which {@code Workflows.patched} returns false, by the name of the patch. */
     private final Map<String, List<String>> oldBranches = new TreeMap<>();
 
     private @Nullable Throwable firstCause;
@@ -76,27 +76,28 @@ final class UnfinishedRuns {
             add(stuck, "version " + run.version() + " is not served; keep its method, and call Workflows.serve", run);
             return;
         }
-        Execution.Verified replayed = new Execution(served, claimed(run, served), false).verify(history);
+        Execution.Verified replayed =
+                new Execution(served, claimed(run, served), /* background= */ false).verify(history);
         Execution execution = replayed.execution();
         Halt stop = replayed.stop();
         execution.patches.forEachDeclined(patch -> add(oldBranches, patch, run));
-        boolean isKnown = run.state() == RunState.BLOCKED
+        boolean wasBlockedAlready = run.state() == RunState.BLOCKED
                 && (run.reason().equals(stop.reason)
                         || isBlockedBy(execution.bugs.blockingStep(), history)
                         || isBlockedByChild(stop, history));
-        if (stop.state == RunState.BLOCKED && !isKnown) {
+        if (stop.state == RunState.BLOCKED && !wasBlockedAlready) {
             add(stuck, MockedSteps.of(execution).explain(stop), run);
             firstCause = firstCause == null ? stop.getCause() : firstCause;
         }
     }
 
-    /** The same step may block a run with a reason that another release or {@code failOn} has reworded. */
+    /** Returns whether the step at a position has blocked the run, however the stored reason is worded. */
     private static boolean isBlockedBy(int step, List<StoredRecord> history) {
         StoredRecord block = new Replay(history).lastBlock();
         return step != 0 && block != null && block.position() == step;
     }
 
-    /** Release cbcd321e has reported the exception of a child as one of the body. */
+    /** Compares the classes of the exceptions, because the reason that release cbcd321e stored names no child. */
     private static boolean isBlockedByChild(Halt stop, List<StoredRecord> history) {
         StoredRecord block = new Replay(history).lastBlock();
         Throwable cause = stop.getCause();
@@ -106,7 +107,7 @@ final class UnfinishedRuns {
                 && block.error().equals(cause.getClass().getName());
     }
 
-    /** Returns the run as the next process would get it. The counts decide whether it may take a patch. */
+    /** Returns the run as the next process would claim it, since {@code Workflows.patched} depends on the claims. */
     private static StoredRun claimed(StoredRun run, Served by) {
         return new StoredRun(
                 run.name(),

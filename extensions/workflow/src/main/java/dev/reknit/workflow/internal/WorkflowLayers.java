@@ -36,6 +36,7 @@ public final class WorkflowLayers implements WorkflowPolicies {
         } else {
             policies.clear(); // Policies of the class do not apply to a replayed body.
         }
+        // DETOUR disables the fast path, so that every call passes through the layers.
         policies.add(0, new Named(step ? "Step" : "Workflow", Admission.DETOUR, Outer::new));
     }
 
@@ -46,6 +47,7 @@ public final class WorkflowLayers implements WorkflowPolicies {
         }
     }
 
+    /** Passes each attempt of a step through its {@link StepCall}. A {@link Run} is a call here, not a workflow run. */
     private record Inner(Run run) implements Layer {
         @Override
         public Invoker within(Invoker attempt) {
@@ -60,6 +62,7 @@ public final class WorkflowLayers implements WorkflowPolicies {
         }
     }
 
+    /** Replays or records the outcome of a step, and redirects the application's call of a workflow to the engine. */
     private static final class Outer implements Layer {
         private final Run run;
         private boolean runsBody;
@@ -72,11 +75,13 @@ public final class WorkflowLayers implements WorkflowPolicies {
         public @Nullable CompletionStage<?> before() throws Throwable {
             Operation operation = Operation.of(run.method().method());
             Execution execution = Execution.current();
+            // A call in the lambda of startChild or continueWith is deferred: Engines.call only captures it.
             boolean isDeferred = execution != null && execution.deferred != null && operation.isWorkflow();
+            // takeEntry is true once, for the engine's own call of the workflow method.
             if (execution != null && !isDeferred && (execution.takeEntry() || operation.isStep())) {
                 if (operation.isStep()) {
                     StepCall step = new StepCall(execution, operation, run.self(), run.arguments());
-                    if (step.begin()) {
+                    if (step.begin()) { // The history has no outcome, so the step executes.
                         run.durableAttempts(step);
                     } else {
                         run.answer(step.deliver());

@@ -41,7 +41,7 @@ public final class WorkflowCrashes {
     /** Crashes once at each point of the first run that the test's thread records. */
     private static final class Schedule implements Hooks.RecordListener {
         private final Thread test = Thread.currentThread();
-        private final Set<Point> passed = new HashSet<>();
+        private final Set<Point> crashedAt = new HashSet<>();
         private List<String> run = List.of();
 
         private record Point(int index, boolean durable) {}
@@ -51,13 +51,13 @@ public final class WorkflowCrashes {
             if (run.isEmpty() && Thread.currentThread() == test) {
                 run = List.of(name, key);
             }
-            if (run.equals(List.of(name, key)) && passed.add(new Point(index, durable))) {
+            if (run.equals(List.of(name, key)) && crashedAt.add(new Point(index, durable))) {
                 throw new Crash();
             }
         }
 
         synchronized void verify() {
-            if (passed.stream().noneMatch(each -> each.index() > 0 && each.durable())) {
+            if (crashedAt.stream().noneMatch(each -> each.index() > 0 && each.durable())) {
                 throw new AssertionError("No run was crashed and resumed. Call a woven @Workflow method directly,"
                         + " with a @Key that is unused and the same in each call");
             }

@@ -144,14 +144,14 @@ public final class Engine implements RunOwner {
     }
 
     private void dispatchAndAnswer() {
-        tests.answer(this::startAllDue);
+        tests.answer(this::startAllDue); // Only if a test in virtual time has asked for the due runs.
         dispatch();
     }
 
     /** Does all that is due in virtual time, and returns the nanoseconds until the next run is due. */
     private long startAllDue() {
         upkeep.runAll();
-        workers.values().forEach(each -> each.wanted.set(true));
+        workers.values().forEach(each -> each.mayHaveDueRuns.set(true));
         dispatch();
         long due = store.nextDue(served.entrySet().stream()
                 .filter(each -> each.getValue().isClaiming())
@@ -177,8 +177,8 @@ public final class Engine implements RunOwner {
         ready.forEach((pool, versions) -> {
             int free = pool.free();
             if (free == 0) {
-                pool.wanted.set(true);
-            } else if (pool.wanted.getAndSet(false)) {
+                pool.mayHaveDueRuns.set(true);
+            } else if (pool.mayHaveDueRuns.getAndSet(false)) {
                 claim(versions, free);
             } else {
                 idle.putAll(versions);
@@ -215,7 +215,7 @@ public final class Engine implements RunOwner {
         return () -> {
             try {
                 Thread.currentThread().setContextClassLoader(workflow.operation.values.loader);
-                workflow.execute(run, null, true);
+                workflow.execute(run, /* start= */ null, /* background= */ true);
             } finally {
                 clearSuspect(run);
             }
@@ -249,7 +249,7 @@ public final class Engine implements RunOwner {
         upkeep.expectOtherCounts();
         Workers pool = workers.get(workflow);
         if (pool != null) {
-            pool.wanted.set(true);
+            pool.mayHaveDueRuns.set(true);
             wakeups.release();
         }
     }

@@ -36,7 +36,7 @@ final class Progress {
         if (!row.run().isActive()) {
             return new RunProgress(Activity.STOPPED, failedStep(last, history), Optional.empty(), steps, unread);
         }
-        Optional<String> step = engine.served.values().stream()
+        Optional<String> executingStep = engine.served.values().stream()
                 .flatMap(each -> each.executions.stream())
                 .filter(each -> each.run.id().equals(run.id()))
                 .flatMap(each -> Stream.ofNullable(each.step))
@@ -45,12 +45,13 @@ final class Progress {
                 .map(RunStore.SlowStep::name);
         long due = switch (last.kind()) {
             case SLEEP, AWAIT -> WaitRecords.dueIn(last);
+            // The time of the next attempt follows the fingerprint of the step's arguments.
             case ATTEMPT -> ByteBuffer.wrap(last.payload()).getLong(Fingerprint.BYTES);
             default -> Long.MIN_VALUE;
         };
-        if (step.isPresent() || due <= store.now()) {
+        if (executingStep.isPresent() || due <= store.now()) {
             Activity activity = row.owner().isEmpty() ? Activity.QUEUED : Activity.EXECUTING;
-            return new RunProgress(activity, step.orElse(""), Optional.empty(), steps, unread);
+            return new RunProgress(activity, executingStep.orElse(""), Optional.empty(), steps, unread);
         }
         Optional<Instant> until = Optional.of(Instant.ofEpochMilli(due));
         return switch (last.kind()) {
@@ -62,6 +63,7 @@ final class Progress {
         };
     }
 
+    /** Names the step or child that has stopped a run. The last record has a position only if a step has blocked it. */
     private static String failedStep(StoredRecord last, List<StoredRecord> history) {
         return last.position() == 0
                 ? RunViews.origin(last)

@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for a run, and reads its outcome. Thread-safe. */
+/** Implements {@link WorkflowRun}: reads a run, applies an operator's actions, and awaits its outcome. Thread-safe. */
 public final class RunHandle implements WorkflowRun {
     private static final String ADVANCE =
             ". In a Spring context, a wait for a message times out early only by VirtualTime.advance";
@@ -42,6 +42,8 @@ public final class RunHandle implements WorkflowRun {
     private final @Nullable Served served;
 
     private final StoredRun run;
+
+    /** The outcome, if the call that began the run has also executed it; otherwise null. */
     private final Execution.@Nullable Outcome known;
 
     public RunHandle(Served served, StoredRun run, Execution.@Nullable Outcome known) {
@@ -111,6 +113,7 @@ public final class RunHandle implements WorkflowRun {
                 : expired().run();
     }
 
+    /** Returns what a test in virtual time remembers of a run that is no longer stored. Otherwise throws. */
     private TestSupport.Ended expired() {
         TestSupport.Ended ended = engine.tests().expired(run);
         if (ended == null) {
@@ -163,18 +166,18 @@ public final class RunHandle implements WorkflowRun {
     public @Nullable Object await(Duration timeout) {
         RunOwner.Wait wait = Workers.beginWait();
         try (wait) {
-            return await(TimeUnit.NANOSECONDS.convert(timeout), false);
+            return await(TimeUnit.NANOSECONDS.convert(timeout), /* executes= */ false);
         }
     }
 
-    /** Waits for the outcome. A plain caller also executes the run whenever it can claim it. */
+    /** Waits for the outcome. With {@code executes}, this thread also executes the run whenever it can claim it. */
     public @Nullable Object await(long timeoutNanos, boolean executes) {
         long began = System.nanoTime();
         Simulation simulation = engine.simulation;
         long nanos = timeoutNanos;
         if (simulation != null && !executes && known == null) {
             awaitSimulated(simulation, timeoutNanos);
-            nanos = 0;
+            nanos = 0; // The loop only has to read the outcome.
         }
         Execution.Outcome outcome = known;
         while (outcome == null) {
@@ -194,7 +197,7 @@ public final class RunHandle implements WorkflowRun {
                 long wait = current.due() - store.now();
                 StoredRun claimed = version == null || wait > 0 ? null : store.claim(name(), key());
                 if (version != null && claimed != null) {
-                    outcome = version.execute(claimed, null, false);
+                    outcome = version.execute(claimed, /* start= */ null, /* background= */ false);
                 } else if (simulation != null) {
                     boolean unused = simulation.await(
                             wait > 0 ? TimeUnit.MILLISECONDS.toNanos(wait) : Long.MAX_VALUE,
@@ -242,7 +245,7 @@ public final class RunHandle implements WorkflowRun {
 
     /**
      * Moves the time of a test to the end of a sleep or retry delay, and returns whether it has. A wait for a message
-     * stays, because another thread of the container may be about to send that message.
+     * is not skipped, because another thread of the container may be about to send that message.
      */
     private boolean skipsSleep(StoredRun current, long millis, long maxNanos) throws InterruptedException {
         Simulation test = timeOfTest();

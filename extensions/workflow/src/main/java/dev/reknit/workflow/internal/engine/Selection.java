@@ -43,7 +43,7 @@ public record Selection(
     }
 
     private Query query(boolean newestFirst) {
-        return new Query(name, state, keyPart, since, false, newestFirst, null);
+        return new Query(name, state, keyPart, since, /* retrying= */ false, newestFirst, /* after= */ null);
     }
 
     @Override
@@ -51,7 +51,7 @@ public record Selection(
         if (limit < 0) {
             throw StoredClasses.wrongArgument("The limit is " + limit + ". Pass 0 or more");
         }
-        Query query = query(true);
+        Query query = query(/* newestFirst= */ true);
         return engines.stream()
                 .flatMap(engine ->
                         engine.store.index().search(query, limit).stream().map(row -> Map.entry(engine, row.run())))
@@ -84,8 +84,9 @@ public record Selection(
     private long apply(Action action) {
         long changed = 0;
         for (Engine each : engines) {
-            changed +=
-                    new Operations(each.store).applyToAll(action, query(false)).changed();
+            changed += new Operations(each.store)
+                    .applyToAll(action, query(/* newestFirst= */ false))
+                    .changed();
             each.wakeAll();
         }
         return changed;

@@ -39,7 +39,7 @@ public final class Served extends WorkflowVersion {
     /** Whether this code has been tried on the runs that were blocked under another version of the code. */
     volatile boolean triedBlocked;
 
-    private final Object generation = Host.generation();
+    private final Object containerGeneration = Host.generation();
 
     public Served(Engine engine, Operation operation, Object receiver) {
         super(engine, operation, receiver);
@@ -53,7 +53,7 @@ public final class Served extends WorkflowVersion {
 
     @Override
     public boolean isStopping() {
-        return closed || Host.hasStopped(receiver, generation) || ExitHook.isExiting();
+        return closed || Host.hasStopped(receiver, containerGeneration) || ExitHook.isExiting();
     }
 
     /**
@@ -68,7 +68,9 @@ public final class Served extends WorkflowVersion {
         StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
         StoredRun fresh =
                 newRun(UUID.randomUUID(), key, execute ? RunState.RUNNING : RunState.WAITING, now, execute ? 1 : 0);
-        Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, false));
+        Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, /* durable= */ false));
+        // If another run has the key, the loop replaces it, awaits its cancellation, or returns it. These variables
+        // hold the run for which each remedy has been tried, so that none is tried twice.
         UUID withoutStart = null;
         UUID awaited = null;
         StoredRun replaced = null;
@@ -78,7 +80,7 @@ public final class Served extends WorkflowVersion {
                 if (!execute) {
                     CallingThread.afterTransaction(() -> engine.wake(run.name()));
                 }
-                return new RunHandle(this, run, execute ? execute(run, start, false) : null);
+                return new RunHandle(this, run, execute ? execute(run, start, /* background= */ false) : null);
             }
             if (freesKey(run) && !run.equals(replaced)) {
                 replaced = run;
@@ -100,7 +102,7 @@ public final class Served extends WorkflowVersion {
                 }
                 return new RunHandle(this, run, null);
             }
-            // The run has no start record, so it is damaged; its execution reports that.
+            // A run that lacks its start record twice is damaged rather than purged; its execution reports that.
             if (run.id().equals(withoutStart)) {
                 return new RunHandle(this, run, null);
             }
@@ -151,6 +153,7 @@ public final class Served extends WorkflowVersion {
         return (Object[]) operation.values.decodeArray(start, 0)[1];
     }
 
+    /** Executes an owned run, a second time if its history may need the order of sets and maps of earlier releases. */
     Execution.@Nullable Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
         Execution first = new Execution(this, run, background);
         return first.<Execution.@Nullable Outcome>inEitherOrder(each -> execute(each, each == first ? start : null));

@@ -14,7 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The periodic tasks of an engine. They have their own thread, because counting reads all retained runs. */
+/**
+ * The periodic tasks of an engine: waking the runs whose message has arrived, publishing slow steps, purging expired
+ * runs, and counting the rest. The counts reveal unserved workflows, and blocked runs to replay. The tasks have their
+ * own thread, because counting reads all retained runs.
+ */
 final class Upkeep {
     private static final int BATCH = 500;
     private static final long INTERVAL_MILLIS = 10_000;
@@ -37,7 +41,7 @@ final class Upkeep {
     private final AtomicBoolean starting = new AtomicBoolean();
     private volatile long startupEnd;
     private Set<SlowStep> published = Set.of();
-    private volatile boolean active;
+    private volatile boolean countsAreStale;
     private long nextPurge;
     private long nextIdleCount;
 
@@ -55,8 +59,8 @@ final class Upkeep {
 
     /** Notes that this process has started, executed or changed a run. */
     void expectOtherCounts() {
-        if (!active) {
-            active = true;
+        if (!countsAreStale) {
+            countsAreStale = true;
         }
     }
 
@@ -91,11 +95,12 @@ final class Upkeep {
         }
         long now = store.now();
         publishSlowSteps(now);
-        boolean started = starting.get() && now >= startupEnd;
+        boolean startupJustEnded = starting.get() && now >= startupEnd;
+        // Newly served code may fix blocked runs, so they are replayed at once, whether or not they are due.
         List<Served> untried = engine.served.values().stream()
                 .filter(each -> each.isClaiming() && !each.triedBlocked)
                 .toList();
-        boolean isUrgent = started || !untried.isEmpty();
+        boolean isUrgent = startupJustEnded || !untried.isEmpty();
         if (now < nextPurge && !isUrgent) {
             return hasWoken;
         }
@@ -106,27 +111,27 @@ final class Upkeep {
         if (Math.max(purged, store.inbox().purge(BATCH)) == BATCH) {
             return true;
         }
-        if (isUrgent || active || now >= nextIdleCount) {
-            active = false;
+        if (isUrgent || countsAreStale || now >= nextIdleCount) {
+            countsAreStale = false;
             nextIdleCount = 0;
-            count(now, started, untried);
+            countAndCheckRuns(now, startupJustEnded, untried);
         }
         nextPurge = now + INTERVAL_MILLIS;
         return hasWoken;
     }
 
-    private void count(long now, boolean started, List<Served> untried) {
+    private void countAndCheckRuns(long now, boolean startupJustEnded, List<Served> untried) {
         List<Count> counts = monitoring.refresh();
         for (Count each : counts) {
             Served version = engine.served.get(each.name() + "#" + each.version());
             if (version == null) {
-                checkUnserved(each, counts, started);
+                checkUnserved(each, counts, startupJustEnded);
             } else if (each.state() == RunState.BLOCKED && version.isClaiming() && !store.isPaused()) {
-                retryMisfits(each, untried.contains(version) ? Long.MAX_VALUE : now);
+                retryBlocked(each, untried.contains(version) ? Long.MAX_VALUE : now);
             }
         }
         untried.forEach(each -> each.triedBlocked = true);
-        if (started) {
+        if (startupJustEnded) {
             starting.set(false);
         }
         if (counts.stream().noneMatch(each -> each.state() == RunState.BLOCKED)) {
@@ -139,10 +144,10 @@ final class Upkeep {
      * Reports the unfinished runs of a workflow that is not served. All such runs are reported at startup; later they
      * are reported only if no other process claims them.
      */
-    private void checkUnserved(Count count, List<Count> all, boolean started) {
+    private void checkUnserved(Count count, List<Count> all, boolean startupJustEnded) {
         boolean late =
                 !starting.get() && count.state() != RunState.BLOCKED && store.now() - count.oldestDue() > LATE_MILLIS;
-        if (!count.state().hasEnded() && (started || late)) {
+        if (!count.state().hasEnded() && (startupJustEnded || late)) {
             long runs = all.stream()
                     .filter(each -> each.name().equals(count.name())
                             && each.version() == count.version()
@@ -153,7 +158,8 @@ final class Upkeep {
         }
     }
 
-    private void retryMisfits(Count blocked, long dueBy) {
+    /** Resumes the blocked runs that need no operator, such as those whose code did not fit their history. */
+    private void retryBlocked(Count blocked, long dueBy) {
         String name = blocked.name();
         List<StoredRun> page =
                 blocked.oldestDue() > dueBy ? List.of() : store.list(name, RunState.BLOCKED, "", "", BATCH);

@@ -29,13 +29,13 @@ final class Workers {
     private static final ThreadLocal<@Nullable Workers> CURRENT = new ThreadLocal<>();
 
     /** Whether runs may be due, so that a claim should be attempted for each free slot. */
-    final AtomicBoolean wanted = new AtomicBoolean();
+    final AtomicBoolean mayHaveDueRuns = new AtomicBoolean();
 
     private final ThreadPoolExecutor threads;
     private final Runnable onFreeSlot;
     private final @Nullable Simulation simulation;
     private int slots = 1;
-    private boolean strict;
+    private boolean limitIncludesWaiting;
     private int active;
     private int waiting;
 
@@ -50,8 +50,8 @@ final class Workers {
     /** Sets the limit, and whether runs that wait on their threads count against it. */
     synchronized void limit(int runs, boolean includesWaiting) {
         slots = runs;
-        strict = includesWaiting;
-        count(0, 0);
+        limitIncludesWaiting = includesWaiting;
+        adjustCounts(0, 0);
     }
 
     synchronized int free() {
@@ -60,12 +60,12 @@ final class Workers {
 
     /** Executes a task in a slot. Only one thread calls it, after {@link #free}. */
     void execute(Runnable task) {
-        count(1, 0);
+        adjustCounts(1, 0);
         try {
             Runnable inSlot = () -> run(task);
             threads.execute(simulation == null ? inSlot : simulation.inBackground(inSlot));
         } catch (RuntimeException | Error noThread) {
-            count(-1, 0);
+            adjustCounts(-1, 0);
             throw noThread;
         }
     }
@@ -75,14 +75,14 @@ final class Workers {
         try {
             task.run();
         } finally {
-            count(-1, 0);
+            adjustCounts(-1, 0);
             leaveSlot();
         }
     }
 
     private void leaveSlot() {
         CURRENT.remove();
-        if (wanted.get()) {
+        if (mayHaveDueRuns.get()) {
             onFreeSlot.run();
         }
     }
@@ -103,7 +103,7 @@ final class Workers {
         }
         pool.leaveSlot();
         return () -> {
-            pool.count(1, -1);
+            pool.adjustCounts(1, -1);
             CURRENT.set(pool);
         };
     }
@@ -115,18 +115,18 @@ final class Workers {
     }
 
     private synchronized boolean canSpare() {
-        return !strict && waiting < MAX_SPARE;
+        return !limitIncludesWaiting && waiting < MAX_SPARE;
     }
 
     private synchronized boolean lendSlot(boolean forChild) {
-        if ((strict && !forChild) || waiting == MAX_WAITING) {
+        if ((limitIncludesWaiting && !forChild) || waiting == MAX_WAITING) {
             return false;
         }
-        count(-1, 1);
+        adjustCounts(-1, 1);
         return true;
     }
 
-    private synchronized void count(int moreActive, int moreWaiting) {
+    private synchronized void adjustCounts(int moreActive, int moreWaiting) {
         active += moreActive;
         waiting += moreWaiting;
         threads.setCorePoolSize(Math.max(slots, active) + waiting);

@@ -30,7 +30,7 @@ final class BodyClock {
     private long time;
     private boolean replayed;
     private boolean recorded;
-    private boolean read;
+    private boolean bodyHasReadTime;
 
     BodyClock(RunStore store, Replay history, byte[] seed, boolean legacy) {
         this.store = store;
@@ -40,24 +40,25 @@ final class BodyClock {
     }
 
     /**
-     * Lets the body continue after a position.
+     * Fixes the time and randomness that the body sees after the step or wait at a position, until {@link #leave}.
      *
-     * @param latest the time for a replay that finds no record of it
+     * @param latest when that step or wait ended; a replay uses it if no time was recorded
      * @param afterWait false if a step has just ended, or an earlier execution has begun the body
      */
     void enter(int at, long latest, boolean afterWait) {
         StoredRecord record = history.take(Kind.CLOCK, at);
+        // The history also determines the time if further records follow, or if a legacy run may have read it.
         recorded = record != null || !history.isOver() || (legacy && !afterWait && history.isAtStoredEnd());
         replayed = recorded;
         time = record != null ? record.time() : recorded ? latest : Math.max(latest, store.now());
         position = at;
-        read = false;
+        bodyHasReadTime = false;
         leave = WorkflowBody.enter(time, seed, at);
     }
 
     void leave() {
         if (leave != null) {
-            read = WorkflowBody.hasReadTime();
+            bodyHasReadTime = WorkflowBody.hasReadTime();
             leave.run();
             leave = null;
         }
@@ -69,7 +70,7 @@ final class BodyClock {
      */
     @Nullable
     StoredRecord takeRecord() {
-        if (!read || recorded) {
+        if (!bodyHasReadTime || recorded) {
             return null;
         }
         recorded = true;
@@ -81,11 +82,11 @@ final class BodyClock {
      * since the body may have computed the length of the wait from that time.
      */
     long waitStart() {
-        return read ? time : store.now();
+        return bodyHasReadTime ? time : store.now();
     }
 
     /** Returns whether {@link #waitStart} is a time of this execution, rather than a replayed one. */
     boolean isWaitStartNow() {
-        return !read || !replayed;
+        return !bodyHasReadTime || !replayed;
     }
 }

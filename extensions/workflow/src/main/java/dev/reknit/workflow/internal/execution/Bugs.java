@@ -47,7 +47,8 @@ public final class Bugs {
         }
     }
 
-    boolean includes(Throwable failure) {
+    /** Returns whether an exception counts as a bug. */
+    boolean isBug(Throwable failure) {
         if (hasMisuse(failure)) {
             return true;
         }
@@ -56,7 +57,10 @@ public final class Bugs {
                 : failOn.stream().noneMatch(each -> each.isInstance(failure));
     }
 
-    /** A key in use is no misuse once the application has thrown an exception of its own for it. */
+    /**
+     * Returns whether an exception stems from a wrong use of the workflow API. The rejection of a key that is in use
+     * does not count if the application has wrapped it in an exception of its own.
+     */
     private static boolean hasMisuse(Throwable failure) {
         boolean isHandled = false;
         for (Throwable each : chain(failure).toList()) {
@@ -74,7 +78,7 @@ public final class Bugs {
      * @param hasTimedOut whether a wait for a message has just timed out, so that {@code orElseThrow()} is deliberate
      */
     void check(Throwable failure, boolean hasTimedOut) {
-        if (!includes(failure)) {
+        if (!isBug(failure)) {
             return;
         }
         execution.childRetries.retain(failure);
@@ -82,7 +86,7 @@ public final class Bugs {
                 ? " has thrown a programming error"
                 : " has thrown an exception that failOn does not list";
         Throwable ofStep = fromStep(failure);
-        if (ofStep != null && includes(ofStep)) {
+        if (ofStep != null && isBug(ofStep)) {
             StoredRecord step = Objects.requireNonNull(delivered.get(ofStep));
             blockingStep = step.position();
             List<String> later = RetryRules.stepsAfter(blockingStep, execution.records());
@@ -97,12 +101,12 @@ public final class Bugs {
             throw execution.blockUntilReplayed(child.text(), failure);
         }
         if (!(failOn.isEmpty() && hasTimedOut && failure instanceof NoSuchElementException)) {
-            throw execution.misfit("its body" + bug + omissions(), failure);
+            throw execution.blockAsMisfit("its body" + bug + describeOmittedFields(), failure);
         }
     }
 
-    /** Explains why a handler may have failed on the copy of the exception that the latest step has thrown. */
-    private String omissions() {
+    /** Names the fields that the latest step's recorded exception lacks, which may have broken a catch block. */
+    private String describeOmittedFields() {
         String fields = latest == null || latest.kind() != Kind.FAILURE ? "" : FailureReport.omittedIn(latest);
         return latest == null || fields.isEmpty()
                 ? ""

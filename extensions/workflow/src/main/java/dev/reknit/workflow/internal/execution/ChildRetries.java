@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The first replays the body, because only that shows which failures the current code handles. If a child's
  *       exception ends the body again, one record lists the next attempt of that child, and of each other failed child
- *       whose end the body had not seen. The record also sets aside all that has followed the exception.
+ *       whose end the body had not seen. Later replays skip the records between the exception and this one, which
+ *       {@link Replay} calls setting them aside.
  *   <li>The second finds that record where {@code await} would throw. It resumes the children, and waits for them
  *       again. Resuming is idempotent, so a crash may interrupt it.
  * </ol>
@@ -58,16 +59,17 @@ final class ChildRetries {
     }
 
     private ChildFailure describe(Child<?> child) {
-        return new ChildFailure(child.workflow.name(), child.key, String.join(", ", Replay.stepsIn(handler(child))));
+        return new ChildFailure(
+                child.workflow.name(), child.key, String.join(", ", Replay.stepsIn(recordsAfterException(child))));
     }
 
     /**
-     * Returns the text by which the last record of a failed run names the child to retry. It is empty if the handler has
-     * ended with a failed step or a timeout, because a retry repeats that instead.
+     * Returns the text by which the last record of a failed run names the child to retry. It is empty if the code that
+     * caught the child's exception has ended with a failed step or a timeout, because a retry repeats that instead.
      */
     String textOfEnd(@Nullable Throwable failure) {
         Child<?> child = origin(failure);
-        return child == null || RetryRules.finalFailure(handler(child)) >= 0
+        return child == null || RetryRules.finalFailure(recordsAfterException(child)) >= 0
                 ? ""
                 : describe(child).text();
     }
@@ -81,11 +83,11 @@ final class ChildRetries {
     }
 
     /** Returns the records that have followed the exception of a child. */
-    private List<StoredRecord> handler(Child<?> child) {
+    private List<StoredRecord> recordsAfterException(Child<?> child) {
         return execution.history().since(child.thrownAt);
     }
 
-    /** Halts the first execution of a retry, if a child that can be resumed has ended the body with an exception. */
+    /** The first execution of a retry: if a resumable child has ended the body, records the retry and halts. */
     void beginIfRequested(Throwable failure, BodyClock clock) {
         Child<?> failed = origin(failure);
         if (failed == null || !execution.isRetried() || !execution.history().isAtStoredEnd()) {
@@ -95,10 +97,10 @@ final class ChildRetries {
         String request = PatchMarks.removeFrom(run.reason());
         execution.checkLive();
         try {
-            if (!execution.bugs.includes(failure) && execution.needsCompensation()) {
+            if (!execution.bugs.isBug(failure) && execution.needsCompensation()) {
                 return; // The code has changed, so that this failure now compensates the run.
             }
-            String obstacle = execution.stored(() -> describe(failed)
+            String obstacle = execution.accessStore(() -> describe(failed)
                     .whyNotRetried(execution.engine.store(), run, request.equals(RetryRules.FORCED_RETRY)));
             if (!obstacle.isEmpty()) {
                 execution
@@ -107,15 +109,15 @@ final class ChildRetries {
                         .publish(WorkflowCode.WORKFLOW_CHILD_NOT_RETRIED.with(run.name(), run.key(), obstacle));
                 return;
             }
-            Map<Integer, Integer> attempts = execution.stored(() -> nextAttempts(failed));
+            Map<Integer, Integer> attempts = execution.accessStore(() -> nextAttempts(failed));
             if (attempts.isEmpty()) {
                 return;
             }
-            StoredRecord reading = clock.takeRecord();
-            if (reading != null) {
-                execution.written(execution.write(reading, request));
+            StoredRecord clockRecord = clock.takeRecord();
+            if (clockRecord != null) {
+                execution.noteDurable(execution.write(clockRecord, request));
             }
-            execution.append(record(failed, attempts));
+            execution.append(retryRecord(failed, attempts));
         } catch (Halt stop) {
             // The request must outlast an outage of the store.
             throw stop.state == RunState.RUNNING
@@ -125,7 +127,7 @@ final class ChildRetries {
         throw execution.suspend(0, null);
     }
 
-    /** Returns the attempts by the positions of their children, beginning with the given one; empty if it has none. */
+    /** Maps each child's position to its next attempt, the given child first; empty if that one cannot be resumed. */
     private Map<Integer, Integer> nextAttempts(Child<?> failed) {
         Map<Integer, Integer> attempts = new LinkedHashMap<>();
         int next = nextAttempt(failed);
@@ -142,7 +144,7 @@ final class ChildRetries {
         return attempts;
     }
 
-    /** Returns the current attempt of a child that cannot be resumed. */
+    /** Returns the attempt that a retry waits for: a new one if the child can be resumed, otherwise its current one. */
     private int nextAttempt(Child<?> child) {
         StoredRun run = child.hasResult() ? null : child.find();
         ParentLink link =
@@ -158,8 +160,8 @@ final class ChildRetries {
                         .isEmpty();
     }
 
-    private StoredRecord record(Child<?> failed, Map<Integer, Integer> attempts) {
-        int firstSetAside = handler(failed).stream()
+    private StoredRecord retryRecord(Child<?> failed, Map<Integer, Integer> attempts) {
+        int firstSetAside = recordsAfterException(failed).stream()
                 .filter(each -> each.kind() != Kind.CLOCK)
                 .min(Comparator.comparingInt(StoredRecord::index))
                 .map(StoredRecord::position)
@@ -176,7 +178,7 @@ final class ChildRetries {
                 payload.array());
     }
 
-    /** Applies the next record if it is the retry of a child, and returns whether it is. */
+    /** The second execution of a retry: applies the next record if it retries this child. Returns whether it does. */
     boolean replay(Child<?> failed) {
         StoredRecord record = execution.history().peek();
         if (record == null || !RetryRules.isChildRetry(record)) {
@@ -191,7 +193,7 @@ final class ChildRetries {
             Child<?> child = execution.children.expect(attempts.getInt(), attempts.getInt());
             if (execution.isLive() && !execution.isCancelled()) {
                 execution.checkLive();
-                execution.stored(() -> resume(child));
+                execution.accessStore(() -> resume(child));
             }
         }
         execution.continueAfterWait(record.time());
@@ -213,6 +215,7 @@ final class ChildRetries {
         } else if (link.attempt() < child.attempt) {
             StoredRecord next = new ParentLink(parent.name(), parent.key(), child.attempt)
                     .toRecord(history.get(1).time());
+            // Record 0 is the child's start, and record 1 is its link to the parent.
             List<StoredRecord> kept = history.subList(2, RetryRules.recordsBeforeFailure(history));
             store.together(() -> relink(run, next, kept));
             execution.engine.wake(run.name());
@@ -223,8 +226,9 @@ final class ChildRetries {
     /** Replaces the second record of a failed child, and makes the child due. Only its owner can write records. */
     private void relink(StoredRun child, StoredRecord link, List<StoredRecord> following) {
         RunStore store = execution.engine.store();
-        StoredRun owned =
-                store.reset(child, RunState.WAITING, 0, "", 1) ? store.claim(child.name(), child.key()) : null;
+        StoredRun owned = store.reset(child, RunState.WAITING, 0, "", /* records= */ 1)
+                ? store.claim(child.name(), child.key())
+                : null;
         if (owned == null) { // The child has changed, or the store is paused. The parent's next execution tries again.
             throw new FencedException(child);
         }
@@ -234,13 +238,13 @@ final class ChildRetries {
     }
 
     /**
-     * Retains the children that a retry would resume for their {@code keepFailed}. A child with a key is left alone,
-     * because a later parent may need that key.
+     * Extends the retention of failed children to {@code keepFailed}, so that a retry still finds them. A child with a
+     * key is left alone, because a later parent may need that key.
      */
     void retain(Throwable failure) {
         for (Child<?> each : execution.children.unseenBefore(origin(failure))) {
             if (!each.workflow.hasKey() && !execution.onlyReplays()) {
-                execution.stored(() -> retain(each));
+                execution.accessStore(() -> retain(each));
             }
         }
     }

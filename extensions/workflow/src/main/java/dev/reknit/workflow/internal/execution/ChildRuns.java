@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The children of one execution. A child is inserted in the commit of its parent's record, so it starts exactly once.
  * Its {@link ParentLink} sends a copy of its outcome as a message, so the parent waits as for any message, and does not
- * depend on the child's retention.
+ * depend on the child's retention. The start of a child is recorded like a step, whose position identifies the child.
+ * An operator's retry of the parent gives a failed child a further attempt; see {@link ChildRetries}.
  */
 public final class ChildRuns {
     private static final int NEVER = Integer.MAX_VALUE;
@@ -55,12 +56,15 @@ public final class ChildRuns {
 
     private final Map<Integer, Child<?>> byPosition = new LinkedHashMap<>();
 
-    /** The outcomes that have arrived since a retry for no known child. The retry may have set its start aside. */
+    /**
+     * The outcomes that no child expects yet, by the ids of their messages. After an operator's retry, a child's
+     * outcome may arrive before the body has repeated the call that started that child.
+     */
     private final Map<UUID, StoredRecord> early = new HashMap<>();
 
     private boolean hasRetried;
 
-    /** Orders the moments at which the body starts a child, or sees its end. */
+    /** A logical clock for {@link #unseenBefore}. It ticks when the body starts a child, or sees the end of one. */
     private int moment;
 
     ChildRuns(Execution execution) {
@@ -74,11 +78,12 @@ public final class ChildRuns {
         String name = ChildFailure.STEP_PREFIX + workflow.name();
         Fingerprint arguments = Fingerprint.of(call.arguments());
         execution.allowOtherOrder(name, arguments);
-        StoredRecord setAside = execution.takeSetAside(name, arguments);
-        int position = execution.nextPosition(setAside);
+        // If the body made this call before an operator's retry, the child exists, and only its record is repeated.
+        StoredRecord startBeforeRetry = execution.takeSetAside(name, arguments);
+        int position = execution.nextPosition(startBeforeRetry);
         StoredRecord record = execution.replay(position, name, arguments);
-        if (record == null && setAside != null) {
-            record = execution.append(execution.copy(setAside));
+        if (record == null && startBeforeRetry != null) {
+            record = execution.append(execution.copy(startBeforeRetry));
         } else if (record == null) {
             execution.checkCancel();
             record = insert(call, position, name, arguments);
@@ -105,7 +110,7 @@ public final class ChildRuns {
         // This process owns the child within the commit, so that it can append the link.
         StoredRun child = served.newRun(id, key, RunState.RUNNING, now, 0);
         StoredRecord start = new StoredRecord(0, 0, Kind.START, "", now, 0, "", call.encode(execution));
-        StoredRecord link = new ParentLink(execution.run.name(), execution.run.key(), 1).toRecord(now);
+        StoredRecord link = new ParentLink(execution.run.name(), execution.run.key(), /* attempt= */ 1).toRecord(now);
         byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});
         StoredRecord record = execution.record(position, Kind.RESULT, name, 0, null, arguments.followedBy(identity));
         execution.appendTogether(record, append -> {
@@ -204,8 +209,9 @@ public final class ChildRuns {
     }
 
     /**
-     * Returns a failed child, and the children that the body had started, without seeing their end, when it got that
-     * child's exception. For null, returns those whose end it has not seen so far.
+     * Returns the children that a retry may resume: the failed one, and those still pending when the body got its
+     * exception. Pending means that the body had started them, but not seen their end. For null, returns those that are
+     * pending now.
      */
     List<Child<?>> unseenBefore(@Nullable Child<?> failed) {
         int limit = failed == null ? NEVER : failed.thrown;
@@ -220,7 +226,7 @@ public final class ChildRuns {
             return !unfinished.isEmpty();
         }
         execution.checkLive();
-        return execution.stored(() -> unfinished.values().stream()
+        return execution.accessStore(() -> unfinished.values().stream()
                 .map(Child::find)
                 .anyMatch(run -> run != null && !run.state().hasEnded()));
     }
@@ -231,9 +237,10 @@ public final class ChildRuns {
         children.sort(Comparator.comparingInt(each -> -each.position));
         for (Child<?> child : children) {
             String name = ChildFailure.STEP_PREFIX + child.workflow.name();
+            // The compensation of position n is recorded at position -n. With that record, the child is cancelled.
             if (execution.replay(-child.position, name, null) == null) {
                 execution.checkLive();
-                execution.stored(() -> cancel(child));
+                execution.accessStore(() -> cancel(child));
                 execution.append(execution.record(-child.position, Kind.RESULT, name, 0, null, new byte[0]));
             }
         }
@@ -262,16 +269,17 @@ public final class ChildRuns {
         final transient long keepFailed;
         transient int attempt = 1;
 
-        /** The value of {@code Replay.passed} when {@link #await} first threw. */
+        /** The number of records that the parent had replayed or written when {@link #await} first threw. */
         transient int thrownAt;
 
         private final transient UUID id;
 
-        // The moments at which the body has started it, first seen its end, and first got its exception.
+        // The values of moment when the body started it, first saw its end, and first got its exception; else NEVER.
         private final transient int started = ++moment;
         private transient int seen;
         private transient int thrown;
 
+        /** The parent's record of the message with this child's outcome; null until that is received. */
         @Nullable
         StoredRecord report;
 
@@ -325,8 +333,9 @@ public final class ChildRuns {
         @Override
         @SuppressWarnings({"unchecked", "NullAway"}) // The lambda has returned the result of this workflow.
         public T await() {
-            own(this);
+            own(this); // Throws outside of the body that has started this child.
             execution.checkHalt();
+            // If an operator has retried the failed child, wait again for its next attempt.
             do {
                 while (report == null) {
                     boolean unused = receive(execution.now() + Execution.FOREVER_MILLIS, AWAIT, List.of(this));
@@ -345,7 +354,7 @@ public final class ChildRuns {
         }
 
         private Execution.Outcome outcome(StoredRecord record) {
-            int from = WaitRecords.ID_BYTES + 1;
+            int from = WaitRecords.ID_BYTES + 1; // after the message's id, and the byte for done or failed
             if (record.payload().length < from) {
                 String message = "The child " + key + " of " + workflow.name() + " was cancelled or abandoned";
                 return new Execution.Outcome(null, new WorkflowException(message, null));
@@ -360,7 +369,8 @@ public final class ChildRuns {
                 return new Execution.Outcome(
                         GuardedMethod.boxed(workflow.method.getReturnType()).cast(value), null);
             } catch (RuntimeException unreadable) {
-                throw execution.misfit("the outcome of its child " + workflow.name() + " cannot be read", unreadable);
+                throw execution.blockAsMisfit(
+                        "the outcome of its child " + workflow.name() + " cannot be read", unreadable);
             }
         }
     }

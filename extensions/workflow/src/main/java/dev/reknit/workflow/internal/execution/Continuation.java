@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * records by one with the new arguments, and marks the received messages as consumed. The numbering of steps continues,
  * so no step key recurs.
  *
- * <p>The new record has the kind {@code PATCH}, so a release without this feature leaves the run to other processes.
+ * <p>The new record has the kind {@code PATCH}, so a release without this feature takes it for a code change that it
+ * lacks, and leaves the run to other processes.
  */
 public final class Continuation {
     private static final String NAME = "continuation";
@@ -35,7 +36,7 @@ public final class Continuation {
     private static final int MAX_POSITION = 2_000_000_000;
 
     private final Execution execution;
-    private @Nullable StoredRecord latest;
+    private @Nullable StoredRecord latestContinuation;
     private @Nullable Requested requested;
 
     private record Requested(int version, int position, ByteBuffer payload) {}
@@ -44,11 +45,11 @@ public final class Continuation {
         this.execution = execution;
     }
 
-    /** Consumes the records that stand between the start record and those of the body. */
+    /** Consumes the records before those of the body: parent link, continuation and carried-over published value. */
     void enter(Replay history) {
         for (StoredRecord each = history.peek(); each != null; each = history.peek()) {
             if (each.kind() == Kind.PATCH && each.name().equals(NAME)) {
-                latest = each;
+                latestContinuation = each;
             } else if (!ParentLink.is(each) && !(Published.is(each) && each.position() == 0)) {
                 return;
             }
@@ -58,22 +59,26 @@ public final class Continuation {
 
     /** Returns the record that has the current arguments, in the format of a start record. */
     StoredRecord start(Replay history) {
-        return latest == null ? history.start() : latest;
+        return latestContinuation == null ? history.start() : latestContinuation;
     }
 
     /** Returns where the arguments begin in the payload of {@link #start}. */
     int startOffset() {
-        return latest == null ? 0 : HEADER_BYTES;
+        return latestContinuation == null ? 0 : HEADER_BYTES;
     }
 
     /** Returns the epoch in which the history began. */
     long firstEpoch() {
-        return latest == null ? 0 : ByteBuffer.wrap(latest.payload()).getLong();
+        return latestContinuation == null
+                ? 0
+                : ByteBuffer.wrap(latestContinuation.payload()).getLong();
     }
 
     /** Returns the number of records in the earlier histories. */
     public long earlierRecords() {
-        return latest == null ? 0 : ByteBuffer.wrap(latest.payload()).getLong(Long.BYTES);
+        return latestContinuation == null
+                ? 0
+                : ByteBuffer.wrap(latestContinuation.payload()).getLong(Long.BYTES);
     }
 
     /** Implements {@link Workflows#continueWith}: returns the halt that unwinds the body, and writes nothing yet. */
@@ -92,10 +97,10 @@ public final class Continuation {
         StoredRun run = execution.run;
         if (!next.name().equals(run.name())
                 || (next.hasKey() && !call.key(execution).equals(run.key()))) {
-            throw execution.misfit("it continues with another workflow or key; use Workflows.startChild", null);
+            throw execution.blockAsMisfit("it continues with another workflow or key; use Workflows.startChild", null);
         }
         if (position > MAX_POSITION) {
-            throw execution.misfit("it has made over " + MAX_POSITION + " calls; start a new run instead", null);
+            throw execution.blockAsMisfit("it has made over " + MAX_POSITION + " calls; start a new run instead", null);
         }
         byte[] arguments = call.encode(execution);
         ByteBuffer payload = ByteBuffer.allocate(HEADER_BYTES + arguments.length)
@@ -110,7 +115,7 @@ public final class Continuation {
     void checkNotRequested() {
         if (requested != null) {
             requested = null;
-            throw execution.misfit(
+            throw execution.blockAsMisfit(
                     "it goes on after Workflows.continueWith; call that outside of try-finally and catch (Throwable)",
                     null);
         }
@@ -127,17 +132,17 @@ public final class Continuation {
         RunStore store = execution.engine.store();
         long now = execution.now();
         List<StoredRecord> records = execution.records();
-        int kept = ParentLink.in(records) == null ? 1 : 2;
-        int count = latest == null ? 1 : latest.attempt() + 1;
+        int kept = ParentLink.in(records) == null ? 1 : 2; // The start record, and a child's link to its parent.
+        int count = latestContinuation == null ? 1 : latestContinuation.attempt() + 1;
         StoredRecord first =
                 new StoredRecord(kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());
         StoredRecord published = Published.carriedOver(records, kept + 1);
-        Set<UUID> retired = execution.stored(this::obsoleteMessages);
+        Set<UUID> retired = execution.accessStore(this::obsoleteMessages);
         int index = records.size();
         execution.patches.setBetweenSteps(true);
         String reason = execution.patches.reason(null);
-        execution.announce(index, false);
-        execution.stored(() -> {
+        execution.notifyListeners(index, /* durable= */ false);
+        execution.accessStore(() -> {
             store.together(() -> {
                 store.truncate(run, next.version, kept, retired);
                 store.record(run, first, RunState.RUNNING);
@@ -147,7 +152,7 @@ public final class Continuation {
         });
         execution.engine.progressed(run);
         execution.engine.wake(run.name());
-        execution.announce(index, true);
+        execution.notifyListeners(index, /* durable= */ true);
         return true;
     }
 

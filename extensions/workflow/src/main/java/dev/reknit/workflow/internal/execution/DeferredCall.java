@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
 public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments) {
-    /** Runs a lambda, and returns its call. {@code method} is that of the API, for messages. */
+    /** Runs a lambda, and returns its call. {@code method} names the API method in error messages. */
     static DeferredCall of(Execution execution, String method, Callable<?> lambda) {
         List<DeferredCall> outer = execution.deferred;
         List<DeferredCall> calls = new ArrayList<>(1);
@@ -29,7 +29,7 @@ public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments)
         } finally {
             execution.deferred = outer;
         }
-        if (calls.size() != 1 || !calls.get(0).isPassedOnAs(result)) {
+        if (calls.size() != 1 || !calls.get(0).isUnchangedResult(result)) {
             throw StoredClasses.wrongArgument(
                     "Workflows." + method
                             + " needs one call of a woven @Workflow method. Pass just that call, on a real receiver, and do not use its result");
@@ -54,8 +54,8 @@ public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments)
         return call.placeholder();
     }
 
-    /** A Kotlin lambda returns {@code Unit} for a workflow without a result. */
-    private boolean isPassedOnAs(@Nullable Object result) {
+    /** Returns whether the lambda has left the placeholder alone. For a void workflow, Kotlin returns {@code Unit}. */
+    private boolean isUnchangedResult(@Nullable Object result) {
         return result == null || served.operation.method.getReturnType() == void.class || result.equals(placeholder());
     }
 
@@ -71,7 +71,7 @@ public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments)
             if (!StoredClasses.isMisuse(invalid)) {
                 throw invalid;
             }
-            throw caller.misfit("it calls " + served.operation.name() + " with an invalid key", invalid);
+            throw caller.blockAsMisfit("it calls " + served.operation.name() + " with an invalid key", invalid);
         }
     }
 
@@ -82,7 +82,7 @@ public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments)
             served.operation.values.decode(payload, 0);
             return payload;
         } catch (RuntimeException unsaveable) {
-            throw caller.misfit("the arguments for " + served.operation.name() + " cannot be saved", unsaveable);
+            throw caller.blockAsMisfit("the arguments for " + served.operation.name() + " cannot be saved", unsaveable);
         }
     }
 }

@@ -66,7 +66,7 @@ public final class Execution {
     final ChildRetries childRetries = new ChildRetries(this);
     public final Continuation continuation = new Continuation(this);
 
-    /** Collects the calls of workflows while a lambda of the body is evaluated for them; otherwise null. */
+    /** Collects the calls while the lambda of {@code startChild} or {@code continueWith} runs; otherwise null. */
     public @Nullable List<DeferredCall> deferred;
 
     /** The step whose attempt is executing. */
@@ -82,10 +82,12 @@ public final class Execution {
     private @Nullable BodyClock clock;
     private int position;
 
-    /** False to let the records in recorded values copy their sets and maps as in earlier releases, in no fixed order. */
+    /** Whether sets and maps keep their order when a decoded Java record copies them. Earlier releases lost it. */
     private boolean keepsOrder = true;
 
+    /** True from the engine's call of the workflow method until that call reaches the woven code. */
     private boolean entering;
+
     private boolean undoing;
     private boolean cancelled;
     private volatile @Nullable Halt halt;
@@ -148,19 +150,22 @@ public final class Execution {
         Runnable leaveLog = served.logContext.enter(run);
         try {
             if (start != null) {
-                announce(0, true);
+                notifyListeners(0, /* durable= */ true);
             }
             history = new Replay(
-                    start != null ? List.of(start) : stored(() -> engine.store().history(run)));
+                    start != null
+                            ? List.of(start)
+                            : accessStore(() -> engine.store().history(run)));
             continuation.enter(history);
             checkProgress();
             StoredRecord block = history.lastBlock();
             Optional.ofNullable(history.last()).ifPresent(patches::continueAfter);
+            // An operator has retried the step that blocked the run. The new record makes replays skip its failure.
             if (block != null && block.position() != 0 && isRetried() && !cancelled) {
                 history = history.followedBy(append(record(block.position(), Kind.RETRY, "", 0, null, EMPTY)));
                 continuation.enter(history);
             }
-            return ending.end(body());
+            return ending.end(runBody());
         } catch (Halt stop) {
             return needsOtherOrder() ? null : ending.release(stop);
         } catch (Throwable broken) {
@@ -185,7 +190,7 @@ public final class Execution {
         history = new Replay(saved);
         continuation.enter(history);
         try {
-            ending.end(body());
+            ending.end(runBody());
             throw new IllegalStateException("a replay has written the end of its run");
         } catch (Halt stop) {
             return stop;
@@ -196,7 +201,7 @@ public final class Execution {
         }
     }
 
-    /** Returns whether the values that this thread decodes keep their recorded order in the copies of records. */
+    /** Returns whether the values that this thread decodes keep their recorded order when Java records copy them. */
     private static boolean keepsOrder() {
         Execution execution = current();
         return execution != null && execution.keepsOrder;
@@ -240,13 +245,13 @@ public final class Execution {
         }
     }
 
-    private Outcome body() {
+    private Outcome runBody() {
         StoredRecord first = continuation.start(history);
-        Object[] start;
+        Object[] start; // The seed, then the arguments; see WorkflowVersion.START_PARTS.
         try {
             start = workflow.values.decodeArray(first.payload(), continuation.startOffset());
         } catch (RuntimeException unreadable) {
-            throw misfit("its arguments cannot be read", unreadable);
+            throw blockAsMisfit("its arguments cannot be read", unreadable);
         }
         clock = new BodyClock(engine.store(), history, (byte[]) start[0], start.length < WorkflowVersion.START_PARTS);
         noteReceived(workflow.values, first, continuation.startOffset());
@@ -256,7 +261,7 @@ public final class Execution {
             return new Outcome(workflow.invoke(served.receiver, (Object[]) start[1]), null);
         } catch (Throwable failure) {
             if (entering) {
-                throw misfit("its arguments do not suit " + workflow.method, failure);
+                throw blockAsMisfit("its arguments do not suit " + workflow.method, failure);
             }
             return new Outcome(null, failure);
         } finally {
@@ -279,7 +284,8 @@ public final class Execution {
             try {
                 payload = Published.encode(workflow.valuesOf(value.getClass()), value);
             } catch (RuntimeException unsaveable) {
-                throw misfit("its " + Published.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
+                throw blockAsMisfit(
+                        "its " + Published.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
             }
             record = append(record(at, Kind.PATCH, Published.NAME, 0, null, payload));
         } else if (record.kind() == Kind.CANCEL) {
@@ -298,11 +304,11 @@ public final class Execution {
     /** Lets the body continue after a step. {@code failure} is the exception that the step threw, or null. */
     void continueAfterStep(StoredRecord outcome, @Nullable Throwable failure) {
         bugs.delivered(outcome, failure);
-        clock().enter(history.placeOf(position), outcome.time(), false);
+        clock().enter(history.placeOf(position), outcome.time(), /* afterWait= */ false);
     }
 
     void continueAfterWait(long end) {
-        clock().enter(position, end, true);
+        clock().enter(position, end, /* afterWait= */ true);
     }
 
     void leaveBody() {
@@ -367,7 +373,7 @@ public final class Execution {
         return nextPosition(null);
     }
 
-    /** Leaves the body for a step or wait, and returns its position. A call that was set aside keeps its position. */
+    /** Leaves the body for a step or wait, and returns its position. A call from before a retry keeps its own. */
     int nextPosition(@Nullable StoredRecord setAside) {
         continuation.checkNotRequested();
         checkHalt();
@@ -406,7 +412,7 @@ public final class Execution {
             String remedy = received.hasUnorderedTable()
                     ? "; a set or map of the run has another order in each process, so a restart may help. If the code has changed, restore it"
                     : "; restore the old code, and put the change under Workflows.patched or into another version";
-            return misfit(
+            return blockAsMisfit(
                     Halt.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches "
                             + found
                             + remedy,
@@ -416,7 +422,7 @@ public final class Execution {
         boolean mayHandOver =
                 !onlyReplays && engine.store().isShared() && history.sameBlock(Halt.MISFIT + problem) == null;
         Halt handover = mayHandOver ? patches.handOver() : null;
-        return handover != null ? handover : misfit(problem, null);
+        return handover != null ? handover : blockAsMisfit(problem, null);
     }
 
     /** Returns whether an earlier execution may have begun the next step without recording its outcome. */
@@ -468,7 +474,7 @@ public final class Execution {
 
     /** Rereads whether the run is cancelled, and halts if the run has another owner. */
     void refresh() {
-        cancelled = stored(this::findOwned)
+        cancelled = accessStore(this::findOwned)
                 .orElseThrow(() -> suspend(0, new FencedException(run)))
                 .cancelled();
     }
@@ -487,6 +493,7 @@ public final class Execution {
         return onlyReplays;
     }
 
+    /** Halts an execution that only {@linkplain #verify verifies} a history. Call it before any effect. */
     public void checkLive() {
         if (onlyReplays) {
             throw suspend(0, null);
@@ -507,7 +514,7 @@ public final class Execution {
                 throw cancel();
             }
         } else if (isCancelled()) {
-            recordCancel(false);
+            recordCancel(/* stepMayHaveActed= */ false);
             throw cancel();
         }
     }
@@ -557,14 +564,14 @@ public final class Execution {
     }
 
     StoredRecord append(StoredRecord record) {
-        return written(write(record));
+        return noteDurable(write(record));
     }
 
     /** Appends a record in one commit with other writes, which get the action that appends it. */
     void appendTogether(StoredRecord record, Consumer<Runnable> writes) {
-        announce(record.index(), false);
+        notifyListeners(record.index(), /* durable= */ false);
         Runnable append = () -> cancelled = engine.store().record(run, record, RunState.RUNNING, served.patchMark);
-        written(stored(() -> {
+        noteDurable(accessStore(() -> {
             engine.store().together(() -> writes.accept(append));
             return record;
         }));
@@ -576,25 +583,26 @@ public final class Execution {
     }
 
     StoredRecord write(StoredRecord record, String reason) {
-        announce(record.index(), false);
+        notifyListeners(record.index(), /* durable= */ false);
         unwritten = AtomicUnit.current() == null ? record : null;
         RunState state = undoing ? RunState.UNDOING : RunState.RUNNING;
-        cancelled = stored(() -> engine.store().record(run, record, state, reason));
+        cancelled = accessStore(() -> engine.store().record(run, record, state, reason));
         unwritten = null;
         return record;
     }
 
-    StoredRecord written(StoredRecord record) {
+    /** Adds a record to this execution's history, once it is durable. */
+    StoredRecord noteDurable(StoredRecord record) {
         history.appended(record);
         if (Patches.isProgress(record)) {
             patches.setBetweenSteps(true);
         }
         engine.progressed(run);
-        announce(record.index(), true);
+        notifyListeners(record.index(), /* durable= */ true);
         return record;
     }
 
-    void announce(int record, boolean durable) {
+    void notifyListeners(int record, boolean durable) {
         checkLive();
         try {
             int index = (int) (continuation.earlierRecords() + record);
@@ -604,7 +612,10 @@ public final class Execution {
         }
     }
 
-    <T> T stored(Supplier<T> access) {
+    /**
+     * Accesses the store, shielded from a pending interrupt. If the store fails, halts so that the run resumes later.
+     */
+    <T> T accessStore(Supplier<T> access) {
         boolean interrupted = Thread.interrupted();
         try {
             return access.get();
@@ -612,7 +623,7 @@ public final class Execution {
             throw block(String.valueOf(refused.getMessage()), refused);
         } catch (RuntimeException failure) {
             if (AtomicUnit.current() != null && CommitFailures.isAborted(failure)) {
-                throw failure;
+                throw failure; // The step has aborted its own transaction, so this is its outcome.
             }
             engine.report(failure);
             throw suspend(STORE_RETRY_MILLIS, failure);
@@ -649,7 +660,7 @@ public final class Execution {
     }
 
     /** Blocks a run whose code does not fit its history. */
-    Halt misfit(String problem, @Nullable Throwable cause) {
+    Halt blockAsMisfit(String problem, @Nullable Throwable cause) {
         return blockUntilReplayed(Halt.MISFIT + problem, cause);
     }
 
@@ -677,6 +688,7 @@ public final class Execution {
         return halt(undoing ? RunState.UNDOING : RunState.WAITING, due, reason, null);
     }
 
+    /** Like {@link #park}, but for a disruption such as an outage, so the run does not count as waiting. */
     Halt suspend(long millis, @Nullable Throwable cause) {
         return halt(undoing ? RunState.UNDOING : RunState.RUNNING, now() + millis, "", cause);
     }

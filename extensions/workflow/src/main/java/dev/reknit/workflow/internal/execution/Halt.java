@@ -15,12 +15,14 @@ public final class Halt extends Error {
     /** The prefix of the reason for a blocked run that another version of the code may be able to continue. */
     static final String MISFIT = "its code does not fit: ";
 
-    /** The prefix of the reason for a mismatch. Release a733de17 wrote it without {@link #MISFIT}. */
+    /** Follows {@link #MISFIT} if a call differs from the next record. Release a733de17 wrote it alone. */
     static final String MISMATCH = "its history has ";
 
     public final RunState state;
     public final long due;
     public final String reason;
+
+    /** A record that has yet to be written, with the release of the run; null if there is none. */
     public final transient @Nullable StoredRecord unwritten;
 
     /** Creates a halt with the next state of the run. The cause, if any, is reported to the caller. */

@@ -48,7 +48,7 @@ public final class Operation {
     private final @Nullable Step step;
     private final int keyIndex;
     private final MethodHandle handle;
-    private final Map<Class<?>, Values> messages = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Values> encodingsByType = new ConcurrentHashMap<>();
 
     private Operation(Method method) {
         Declared declared = Declared.of(method);
@@ -139,7 +139,7 @@ public final class Operation {
 
     /** Returns the encoding for messages of a type. */
     public Values valuesOf(Class<?> type) {
-        return messages.computeIfAbsent(type, any -> new Values(values.loader, Stream.of(type)));
+        return encodingsByType.computeIfAbsent(type, any -> new Values(values.loader, Stream.of(type)));
     }
 
     boolean hasKey() {

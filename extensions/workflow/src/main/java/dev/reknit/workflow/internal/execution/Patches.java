@@ -48,7 +48,7 @@ public final class Patches {
     private final String reason;
 
     /** The patches of all owners that may have begun a step since the latest record. */
-    private final Set<String> common = new HashSet<>();
+    private final Set<String> patchesOfAllOwners = new HashSet<>();
 
     private volatile boolean betweenSteps;
 
@@ -56,40 +56,46 @@ public final class Patches {
         this.execution = execution;
         this.ownMark = ownMark;
         reason = PatchMarks.removeFrom(execution.run.reason());
-        takeOver(execution.run.epoch() <= Math.max(1, execution.run.claims()) || reason.startsWith(BETWEEN_STEPS));
+        // Each claim raises both counts, but records and releases reset the claims. So the first test finds a new run.
+        inferFromEarlierOwners(
+                execution.run.epoch() <= Math.max(1, execution.run.claims()) || reason.startsWith(BETWEEN_STEPS));
     }
 
-    /** @param wasBetweenSteps whether no step was in progress before the claims that the run counts */
-    private void takeOver(boolean wasBetweenSteps) {
+    /**
+     * Derives {@link #betweenSteps} and {@link #patchesOfAllOwners} from the stored run. The argument says whether no
+     * step was in progress at the run's latest record or release, from which {@link StoredRun#claims} counts.
+     */
+    private void inferFromEarlierOwners(boolean wasBetweenSteps) {
         StoredRun run = execution.run;
         betweenSteps |= wasBetweenSteps && run.claims() <= 1;
         List<Set<String>> marks = run.reason().equals(reason) ? List.of() : PatchMarks.in(run.reason());
+        // Each claim must have left a mark, and so must the owner before them if it may have begun a step.
         if (!marks.isEmpty() && marks.size() >= run.claims() + (wasBetweenSteps ? 0 : 1)) {
-            common.addAll(marks.get(0));
-            marks.forEach(common::retainAll);
+            patchesOfAllOwners.addAll(marks.get(0));
+            marks.forEach(patchesOfAllOwners::retainAll);
         }
     }
 
     /**
-     * Takes over from the latest record, if the run was released with it and has not been executed since: a block
-     * between two steps, or a sleep for which release 965233e2 has stored no reason.
+     * Handles the two cases in which the latest record, instead of the reason, shows that the run was released between
+     * steps: it was blocked there, or release 965233e2 has released it for a sleep.
      */
     void continueAfter(StoredRecord last) {
         if (last.kind() == Kind.BLOCK && last.position() == 0) {
-            takeOver(last.attempt() == BLOCKED_BETWEEN_STEPS && !reason.startsWith(IN_STEP));
+            inferFromEarlierOwners(last.attempt() == BLOCKED_BETWEEN_STEPS && !reason.startsWith(IN_STEP));
         } else if (last.kind() == Kind.SLEEP) {
             long due = WaitRecords.dueIn(last);
-            takeOver(reason.isEmpty() && execution.run.due() == due && last.time() < due);
+            inferFromEarlierOwners(reason.isEmpty() && execution.run.due() == due && last.time() < due);
         }
     }
 
     /** Returns the mark to store with a record. */
     String markWith(StoredRecord record) {
-        return betweenSteps || isProgress(record) ? ownMark : PatchMarks.of(common);
+        return betweenSteps || isProgress(record) ? ownMark : PatchMarks.of(patchesOfAllOwners);
     }
 
-    /** Returns the attempt number for a record that blocks the run. */
-    int markOfBlock() {
+    /** Returns the {@code attempt} of a {@code BLOCK} record, which stores whether the run is between steps. */
+    int betweenStepsFlag() {
         return betweenSteps ? BLOCKED_BETWEEN_STEPS : 0;
     }
 
@@ -102,7 +108,7 @@ public final class Patches {
         }
         String name = PREFIX + patch;
         boolean taken = execution.isLive()
-                ? enabled && (betweenSteps || common.contains(patch))
+                ? enabled && (betweenSteps || patchesOfAllOwners.contains(patch))
                 : execution.isNext(Kind.PATCH, name);
         answers.put(patch, taken);
         if (enabled && !taken && execution.isLive()) {
@@ -145,7 +151,7 @@ public final class Patches {
     String reason(@Nullable StoredRecord unwritten) {
         return betweenSteps || (unwritten != null && isProgress(unwritten))
                 ? BETWEEN_STEPS
-                : IN_STEP + PatchMarks.of(common);
+                : IN_STEP + PatchMarks.of(patchesOfAllOwners);
     }
 
     /** Returns whether a record shows that no step is in progress. */

@@ -27,7 +27,7 @@ final class ReceivedValues {
     boolean hasUnorderedTable() {
         while (!hasUnordered && !unexamined.isEmpty()) {
             Value next = unexamined.remove();
-            hasUnordered = next.encoding.hasUnorderedTable(next.record.payload(), next.from, false);
+            hasUnordered = next.encoding.hasUnorderedTable(next.record.payload(), next.from, /* keepsOrder= */ false);
         }
         return hasUnordered;
     }

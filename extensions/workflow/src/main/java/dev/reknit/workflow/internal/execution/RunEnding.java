@@ -36,7 +36,7 @@ public final class RunEnding {
         engine = execution.engine;
     }
 
-    /** Ends the run with the outcome of its body. Returns null if the run was cancelled, or continues afresh. */
+    /** Ends the run with the outcome of its body. Returns null if the run was cancelled, or called continueWith. */
     @Nullable
     Outcome end(Outcome outcome) throws Throwable {
         if (execution.continuation.commitIfRequested()) {
@@ -95,7 +95,7 @@ public final class RunEnding {
         try {
             return execution.workflow.values.encode(value);
         } catch (RuntimeException unsaveable) {
-            throw execution.misfit("its result cannot be saved: " + Values.problemOfResult(unsaveable), null);
+            throw execution.blockAsMisfit("its result cannot be saved: " + Values.problemOfResult(unsaveable), null);
         }
     }
 
@@ -110,7 +110,7 @@ public final class RunEnding {
             if (each.position() == Undo.UNRECORDED) {
                 execution.mocks.undo(each);
             } else {
-                execution.moveTo(-each.position());
+                execution.moveTo(-each.position()); // The compensation of step n is recorded at position -n.
                 Operation.of(each.method()).invoke(each.self(), each.arguments().toArray());
             }
         }
@@ -124,14 +124,15 @@ public final class RunEnding {
         StoredRecord last = execution.record(0, Kind.END, execution.bugs.origin(failure), 0, failure, payload);
         ParentLink parent = ParentLink.in(execution.history().records());
         boolean allowsRetry = state == RunState.FAILED && !execution.isUndoing() && parent == null;
-        // An application may rely on reusing the key after keep, whether or not the other children had ended.
+        // The application may reuse the key after keep, so the retention must not depend on whether the children that
+        // were not awaited happened to have ended.
         boolean freesKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
         long keep = allowsRetry && !freesKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
-        execution.announce(last.index(), false);
+        execution.notifyListeners(last.index(), false);
         engine.tests()
                 .remember(run, state, keep, reason, last, execution.history().records());
         Runnable release = () -> engine.store().release(run, state, execution.now() + keep, reason, last);
-        execution.written(execution.stored(() -> {
+        execution.noteDurable(execution.accessStore(() -> {
             if (parent == null) {
                 release.run();
             } else {
@@ -149,16 +150,16 @@ public final class RunEnding {
         execution.leaveBody();
         Throwable cause = stop.getCause();
         boolean blocked = stop.state == RunState.BLOCKED;
-        boolean isNews = blocked && execution.history().sameBlock(stop.reason) == null;
+        boolean hasNewReason = blocked && execution.history().sameBlock(stop.reason) == null;
         StoredRecord last = execution.history().lastBlock();
-        boolean isRecorded = isNews
+        boolean needsRecord = hasNewReason
                 || (blocked
                         && last != null
-                        && (last.attempt() != execution.patches.markOfBlock()
+                        && (last.attempt() != execution.patches.betweenStepsFlag()
                                 || last.position() != execution.bugs.blockingStep()));
-        // A fenced owner may have read the records of its successor.
-        boolean owned = engine.release(run, isRecorded ? withBlockRecord(stop) : stop);
-        if (owned && (isNews || (blocked && execution.isRetried()))) {
+        // Only the owner reports the run as blocked. A former owner may merely have read its successor's records.
+        boolean owned = engine.release(run, needsRecord ? withBlockRecord(stop) : stop);
+        if (owned && (hasNewReason || (blocked && execution.isRetried()))) {
             engine.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), cause);
         }
         if (cause instanceof InterruptedException && !execution.background) {
@@ -183,7 +184,7 @@ public final class RunEnding {
                 execution.bugs.blockingStep(),
                 Kind.BLOCK,
                 stop.reason,
-                execution.patches.markOfBlock(),
+                execution.patches.betweenStepsFlag(),
                 cause,
                 cause == null ? Execution.EMPTY : report(cause));
         return new Halt(stop.state, stop.due, stop.reason, cause, record);

@@ -29,7 +29,10 @@ public interface RunOwner {
     /** Notes that a run has written a record. */
     void progressed(StoredRun run);
 
-    /** Allows the next suspect run to execute, because the given run has made progress, is waiting or has stopped. */
+    /**
+     * Notes that a run has progressed, waits or has stopped. If it was {@linkplain StoredRun#isSuspect suspected} of
+     * crashing the process, the next such run may now execute.
+     */
     void clearSuspect(StoredRun run);
 
     /** Claims the due runs of a workflow now, or as soon as it has a free slot. */
@@ -52,6 +55,7 @@ public interface RunOwner {
     /** Publishes an event with an exception, which the log prints with its stack trace. */
     void publish(Event event, @Nullable Throwable failure);
 
+    /** Logs a failure of the store. */
     void report(Throwable failure);
 
     /** Returns true once for each step, so that a warning about it is not repeated. */

@@ -43,11 +43,14 @@ public final class StepCall implements DurableAttempts {
     private final @Nullable Object[] arguments;
     private final List<@Nullable Object> undoArguments = new ArrayList<>();
     private final Fingerprint fingerprint;
+
+    /** The position of the step in its run. The undo method of step n has the position -n. */
     private final int position;
+
     private final @Nullable Method undo;
 
     /** The outcome of the same call from before an operator's retry; null if there is none. */
-    private final @Nullable StoredRecord setAside;
+    private final @Nullable StoredRecord outcomeBeforeRetry;
 
     /**
      * Serializes the recording of the outcome with atomic attempts, which a timeout or hedge may run on other threads.
@@ -55,7 +58,10 @@ public final class StepCall implements DurableAttempts {
     private final ReentrantLock lock = new ReentrantLock();
 
     private volatile @Nullable StoredRecord outcome;
+
+    /** The result that an atomic attempt has written. It becomes the outcome if the attempt commits. */
     private @Nullable StoredRecord staged;
+
     private @Nullable StepCall outer;
     private int failed;
     private long firstFailure;
@@ -70,8 +76,8 @@ public final class StepCall implements DurableAttempts {
         this.arguments = arguments;
         fingerprint = Fingerprint.of(arguments);
         execution.allowOtherOrder(operation.stepName(), fingerprint);
-        setAside = execution.takeSetAside(operation.stepName(), fingerprint);
-        position = execution.nextPosition(setAside);
+        outcomeBeforeRetry = execution.takeSetAside(operation.stepName(), fingerprint);
+        position = execution.nextPosition(outcomeBeforeRetry);
         try {
             undo = operation.undo == null || self == null
                     ? operation.undo
@@ -125,16 +131,17 @@ public final class StepCall implements DurableAttempts {
                 outcome = record;
                 return false;
             }
-            count(record);
+            countFailedAttempt(record);
             due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES);
         }
-        if (setAside != null && !isBug(setAside)) {
-            outcome = execution.append(execution.copy(setAside));
+        // An operator's retry repeats only the steps that had a bug. The others keep their outcome.
+        if (outcomeBeforeRetry != null && !isBug(outcomeBeforeRetry)) {
+            outcome = execution.append(execution.copy(outcomeBeforeRetry));
             return false;
         }
         await(
                 execution.isRetried() ? 0 : due,
-                hasActed || failed > 0 || setAside != null || execution.mayHaveBegunStep());
+                hasActed || failed > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep());
         outer = CURRENT.get();
         CURRENT.set(this);
         execution.enterStep();
@@ -152,16 +159,17 @@ public final class StepCall implements DurableAttempts {
 
     private boolean isBug(StoredRecord record) {
         return record.kind() == Kind.FAILURE
-                && execution.bugs.includes((Throwable) Objects.requireNonNull(decode(record)));
+                && execution.bugs.isBug((Throwable) Objects.requireNonNull(decode(record)));
     }
 
-    private void count(StoredRecord attempt) {
+    private void countFailedAttempt(StoredRecord attempt) {
         lastError = attempt.error();
         if (failed++ == 0) {
             firstFailure = attempt.time();
         }
     }
 
+    /** Waits for the next attempt. If the run is cancelled, a step that may have had an effect is compensated too. */
     private void await(long due, boolean mayHaveActed) {
         execution.step = null;
         execution.waits.await(due, StoredRun.RETRYING, operation.method);
@@ -173,7 +181,7 @@ public final class StepCall implements DurableAttempts {
     }
 
     private Halt cancel(StoredRecord record) {
-        if (record.attempt() > 0) {
+        if (record.attempt() > 0) { // In a CANCEL record, this means that the step may have had an effect.
             registerUndo(null);
         }
         return execution.cancel();
@@ -190,13 +198,13 @@ public final class StepCall implements DurableAttempts {
         StepCall before = CURRENT.get();
         CURRENT.set(this);
         try {
-            return operation.atomic ? atomically(plain) : hooked(plain);
+            return operation.atomic ? atomically(plain) : callThroughHooks(plain);
         } finally {
             CURRENT.set(before);
         }
     }
 
-    private @Nullable Object hooked(Callable<@Nullable Object> attempt) throws Exception {
+    private @Nullable Object callThroughHooks(Callable<@Nullable Object> attempt) throws Exception {
         Callable<@Nullable Object> wrapped = attempt;
         for (Hooks.Around each : Hooks.AROUND) {
             Callable<@Nullable Object> inner = wrapped;
@@ -215,17 +223,17 @@ public final class StepCall implements DurableAttempts {
             staged = null;
             Object result = unit.run(() -> {
                 AtomicUnit transaction = Objects.requireNonNull(AtomicUnit.current());
-                transaction.delegateLimit();
+                transaction.delegateLimit(); // The step's own annotation sets the lock timeout.
                 transaction.nameAfter(operation.label);
                 checkJoinable();
-                Object value = hooked(body);
+                Object value = callThroughHooks(body);
                 if (!transaction.isRolledBack()) {
                     staged = execution.write(savedResultRecord(value));
                 }
                 return value;
             });
             if (unit.isCommitted()) {
-                outcome = execution.written(Objects.requireNonNull(staged));
+                outcome = execution.noteDurable(Objects.requireNonNull(staged));
             }
             return result;
         } catch (Exception failure) {
@@ -243,7 +251,7 @@ public final class StepCall implements DurableAttempts {
      * Halts the execution before an atomic step runs, if the step's record could not commit in the step's transaction.
      */
     private void checkJoinable() {
-        execution.stored(() -> {
+        execution.accessStore(() -> {
             execution.engine.store().checkJoinable();
             return true;
         });
@@ -267,7 +275,7 @@ public final class StepCall implements DurableAttempts {
         if (keptInMemory
                 || CommitFailures.isOfStore(failure)
                 || execution
-                                .stored(() -> execution.engine.store().history(execution.run))
+                                .accessStore(() -> execution.engine.store().history(execution.run))
                                 .size()
                         > execution.history().size()) {
             execution.engine.report(failure);
@@ -297,8 +305,8 @@ public final class StepCall implements DurableAttempts {
             if (outcome == null) {
                 execution.checkOutcome(failure);
                 long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
-                count(execution.append(record(Kind.ATTEMPT, failure, attemptPayload(due, failure))));
-                await(due, true);
+                countFailedAttempt(execution.append(record(Kind.ATTEMPT, failure, attemptPayload(due, failure))));
+                await(due, /* mayHaveActed= */ true);
             }
         } finally {
             lock.unlock();
@@ -328,6 +336,7 @@ public final class StepCall implements DurableAttempts {
         lock.lock();
         try {
             execution.checkHalt();
+            // An atomic step that returns without an outcome has rolled back, so it must not be compensated.
             if (outcome == null && failure == null) {
                 outcome = execution.append(
                         operation.atomic && undo != null
@@ -356,12 +365,12 @@ public final class StepCall implements DurableAttempts {
     private StoredRecord savedResultRecord(@Nullable Object value) {
         StoredRecord record = resultRecord(value);
         if (record.kind() == Kind.UNSAVED) {
-            throw unsaved(decode(record));
+            throw blockAsUnsaved(decode(record));
         }
         return record;
     }
 
-    private Halt unsaved(@Nullable Object problem) {
+    private Halt blockAsUnsaved(@Nullable Object problem) {
         return execution.block("the result of " + operation.stepName() + " cannot be saved: " + problem, null);
     }
 
@@ -391,17 +400,17 @@ public final class StepCall implements DurableAttempts {
         if (record.kind() == Kind.UNSAVED) {
             registerUndo(null);
             execution.checkCancel();
-            throw unsaved(value);
+            throw blockAsUnsaved(value);
         }
         if (record.kind() == Kind.RESULT && undo != null) {
-            registerUndo(decode(record));
+            registerUndo(decode(record)); // A second copy, which the body cannot change.
         }
         if (record.kind() != Kind.FAILURE) {
             execution.noteReceived(operation.values, record, Fingerprint.BYTES);
             execution.continueAfterStep(record, null);
             return value;
         }
-        if (!operation.atomic) {
+        if (!operation.atomic) { // Without a rollback, a failed step may have had an effect.
             registerUndo(null);
         }
         Throwable failure = (Throwable) Objects.requireNonNull(value);
@@ -421,7 +430,7 @@ public final class StepCall implements DurableAttempts {
                     ? value
                     : GuardedMethod.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
         } catch (RuntimeException unreadable) {
-            throw execution.misfit("the outcome of " + operation.stepName() + " cannot be read", unreadable);
+            throw execution.blockAsMisfit("the outcome of " + operation.stepName() + " cannot be read", unreadable);
         }
     }
 

@@ -17,7 +17,7 @@ public interface TestSupport {
     @Nullable
     Simulation followed();
 
-    /** Wraps a background execution, so that the followed time waits for it. */
+    /** Wraps a background execution, so that the test's time advances only while that execution waits. */
     Runnable inBackground(Runnable task);
 
     /**

@@ -21,7 +21,7 @@ final class Unwinding {
     private static final StackWalker STACK =
             StackWalker.getInstance(Set.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES));
 
-    /** The uses under handlers, for each method of a class by its name and descriptor. */
+    /** For each method of a class, by name and descriptor: the members that it uses within such a guarded region. */
     private static final ClassValue<Map<String, List<ClassCode.Use>>> HANDLED = new ClassValue<>() {
         @Override
         protected Map<String, List<ClassCode.Use>> computeValue(Class<?> type) {
@@ -37,6 +37,7 @@ final class Unwinding {
 
     /** Returns whether the body of a workflow can be unwound from a method that this thread is executing. */
     static boolean isSafe(Operation workflow, Method called) {
+        // A workflow that is itself a step waits only between attempts, when none of its code is on the stack.
         if (workflow.isStep()) {
             return true;
         }
@@ -45,7 +46,7 @@ final class Unwinding {
                 STACK.walk(all -> all.takeWhile(each -> each.getDeclaringClass() != workflow.method.getDeclaringClass()
                                 || !each.getMethodName().equals(body))
                         .toList());
-        // The outermost frame of the method may belong to a container's proxy.
+        // Walk from the body inwards, to the first frame of the called method, which may be that of a proxy.
         for (int i = frames.size() - 1; i >= 0; i--) {
             if (isOf(frames.get(i), called)) {
                 return !isHandledByBody(

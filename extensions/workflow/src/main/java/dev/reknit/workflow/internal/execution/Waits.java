@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class Waits {
     private static final long MAX_THREAD_WAIT_MILLIS = 10_000;
 
-    /** The number of received messages from which a run counts as a loop. */
+    /** The number of received messages from which a run counts as a loop, whose replay is costly. */
     private static final int LOOP_MESSAGES = 5;
 
     private static final String SLEEP = "Workflows.sleep";
@@ -177,7 +177,7 @@ public final class Waits {
     void reportUnread(List<StoredRecord> history) {
         StoredRun run = execution.run;
         try {
-            // The history also has the messages that an operator's retry has set aside.
+            // The history also has the messages from before an operator's retry, which the replay has skipped.
             List<Message> sent =
                     UnreadMessages.among(execution.engine.store().inbox().list(run.name(), run.key()), history);
             UnreadMessages.reportEnded(
@@ -188,7 +188,7 @@ public final class Waits {
         }
     }
 
-    /** Lets a timeout that has just happened also count as the latest event after a patch. */
+    /** Keeps {@link #hasTimedOutAt} true across a patch or a published value, which take a position of their own. */
     void carryTimeout(int from, int to) {
         timedOut = timedOut == from ? to : timedOut;
     }
@@ -210,7 +210,7 @@ public final class Waits {
         try {
             return (T) GuardedMethod.boxed(type).cast(values.decode(record.payload(), WaitRecords.ID_BYTES));
         } catch (RuntimeException unreadable) {
-            throw execution.misfit("the " + record.name() + " is not a " + type.getName(), unreadable);
+            throw execution.blockAsMisfit("the " + record.name() + " is not a " + type.getName(), unreadable);
         }
     }
 
@@ -224,7 +224,7 @@ public final class Waits {
         String topic = wanted.topic;
         boolean forChild = topic.equals(Message.INTERNAL);
         String name = StoredRun.RECEIVING + topic;
-        long keepsThread = begun || received.size() < LOOP_MESSAGES
+        long keepsThreadUntil = begun || received.size() < LOOP_MESSAGES
                 ? Long.MIN_VALUE
                 : execution.now() + received.size() * MAX_THREAD_WAIT_MILLIS;
         for (boolean recorded = begun; ; recorded = true) {
@@ -235,18 +235,19 @@ public final class Waits {
             if (message != null || expired) {
                 return message;
             }
-            boolean isSafe = Unwinding.isSafe(workflow, wanted.called);
-            boolean lingers = isSafe && execution.now() < keepsThread && execution.engine.hasSpareThread();
+            boolean canUnwind = Unwinding.isSafe(workflow, wanted.called);
+            boolean lingers = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
             if (!recorded) {
                 StoredRecord await = execution.record(wanted.position, Kind.AWAIT, name, 0, null, wanted.payload(due));
-                execution.written(lingers ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
+                execution.noteDurable(
+                        lingers ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
             }
-            boolean mayHalt = !execution.isCancelled() && isSafe;
+            boolean mayHalt = !execution.isCancelled() && canUnwind;
             if (mayHalt && !lingers) {
                 throw execution.park(due, name);
             }
-            awaitOnThread(mayHalt ? Math.min(due, keepsThread) : due, forChild, () -> next(topic, due) != null);
-            if (mayHalt && execution.stored(execution.engine.store()::isPaused)) {
+            awaitOnThread(mayHalt ? Math.min(due, keepsThreadUntil) : due, forChild, () -> next(topic, due) != null);
+            if (mayHalt && execution.accessStore(execution.engine.store()::isPaused)) {
                 throw execution.park(due, name);
             }
         }
@@ -255,7 +256,7 @@ public final class Waits {
     private @Nullable Message next(String topic, long sentBy) {
         RunStore store = execution.engine.store();
         return execution
-                .stored(() -> Optional.ofNullable(store.inbox().next(execution.run, topic, sentBy, received)))
+                .accessStore(() -> Optional.ofNullable(store.inbox().next(execution.run, topic, sentBy, received)))
                 .orElse(null);
     }
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** One version of a workflow method, with the object on which its runs execute. Thread-safe. */
 public abstract class WorkflowVersion {
     /**
-     * The number of parts of a start record: the seed, the arguments, and a mark that the run records the clock.
-     * Release a733de17 wrote no mark.
+     * The number of parts of a start record: the seed, the arguments, and a flag that the run records the clock.
+     * Release a733de17 wrote no flag.
      */
     static final int START_PARTS = 3;
 
@@ -24,7 +24,10 @@ public abstract class WorkflowVersion {
     final LogContext logContext;
     protected final long keep;
     final long keepFailed;
+
+    /** The names that this code passes to {@code Workflows.patched}, as encoded by {@link PatchMarks}. */
     public final String patchMark;
+
     final Function<Execution, TestSupport.Mocks> mocks;
 
     protected WorkflowVersion(RunOwner owner, Operation operation, Object receiver) {
@@ -45,6 +48,7 @@ public abstract class WorkflowVersion {
         return Misuses.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));
     }
 
+    /** Creates the row of a run. {@code claims}, also its first epoch, is 1 if the caller executes it, otherwise 0. */
     public StoredRun newRun(UUID id, String key, RunState state, long now, int claims) {
         int version = operation.workflow().version();
         String mark = claims == 0 ? "" : patchMark;

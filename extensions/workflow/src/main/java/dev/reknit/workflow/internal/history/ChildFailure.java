@@ -20,16 +20,17 @@ public record ChildFailure(String workflow, String key, String handlerSteps) {
     /** Begins the name of the record that starts a child. */
     public static final String STEP_PREFIX = "child ";
 
+    /** Begins the {@link #text}, and so the reason of a parent that its child has blocked. */
     public static final String PREFIX = "its child ";
 
     private static final String ENDED = " has ended without a result";
     private static final String HANDLER = ", after which the body has called ";
 
-    /** The record of a block adds the class of the exception. */
+    /** Parses {@link #text}. If the parent is blocked, the exception's class follows in parentheses. */
     private static final Pattern TEXT = Pattern.compile(
             PREFIX + "(.*?) \"(.*)\"" + ENDED + "(?:" + HANDLER + "(.*?))?(?: \\(\\S+\\))?", Pattern.DOTALL);
 
-    /** Returns the child that has failed or blocked the run with a history; null if none has. */
+    /** Reads the failure from a parent's history; null unless a child has failed or blocked that parent. */
     public static @Nullable ChildFailure in(List<StoredRecord> history) {
         return history.isEmpty() ? null : in(history.get(history.size() - 1));
     }
@@ -57,7 +58,7 @@ public record ChildFailure(String workflow, String key, String handlerSteps) {
         return STEP_PREFIX + workflow;
     }
 
-    /** Like {@link #obstacle}, but the steps of the parent's handler count too unless the retry is forced. */
+    /** Like {@link #obstacle}, but also requires a forced retry if there are {@link #handlerSteps}. */
     public String whyNotRetried(RunStore store, StoredRun parent, boolean forced) {
         String obstacle = obstacle(store, parent);
         return !obstacle.isEmpty() || forced || handlerSteps.isEmpty()
@@ -73,8 +74,10 @@ public record ChildFailure(String workflow, String key, String handlerSteps) {
         if (child == null || link == null || !link.names(parent)) {
             return label() + " has expired or was deleted";
         }
+        // An earlier retry may have completed the child. The parent still sees the old failure if one of its own steps
+        // was retried since, because a replay skips the records that followed that step.
         if (child.state() == RunState.DONE) {
-            return ""; // The retry of a step has set aside the record of this child's retry.
+            return "";
         }
         if (child.state() != RunState.FAILED || child.cancelled()) {
             return label() + " was cancelled or abandoned";
@@ -82,8 +85,10 @@ public record ChildFailure(String workflow, String key, String handlerSteps) {
         if (RetryRules.isCompensated(history)) {
             return label() + " was compensated";
         }
-        ChildFailure next = in(history);
-        String below = next == null ? "" : next.handlerSteps.isEmpty() ? next.obstacle(store, child) : next.text();
-        return below.isEmpty() ? "" : label() + " has failed, and " + below;
+        ChildFailure grandchild = in(history);
+        String nestedObstacle = grandchild == null
+                ? ""
+                : grandchild.handlerSteps.isEmpty() ? grandchild.obstacle(store, child) : grandchild.text();
+        return nestedObstacle.isEmpty() ? "" : label() + " has failed, and " + nestedObstacle;
     }
 }

@@ -14,17 +14,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies the parent of a child run, and sends it the child's outcome. The link is the child's second record.
  *
- * <p>That record has the kind {@code PATCH}: a process that does not know a patch leaves the run to other processes,
- * and so does an earlier release that would not notify the parent. Its position is negative like that of a
- * compensation, so no release retries a failed child without its parent, which may have acted on the failure. Neither
- * its name nor an empty message is encrypted, so an operator needs no encryption key to abandon a child.
+ * <p>An earlier release would not notify the parent. The record therefore has the kind {@code PATCH}: such a release
+ * takes it for a code change that it lacks, and leaves the run to other processes. Its position is -1, which otherwise
+ * denotes a compensated step and forbids a retry. So no release retries a failed child without its parent, which may
+ * have acted on the failure. The link is stored in the record's name, which is not encrypted, so an operator needs no
+ * encryption key to abandon a child.
  *
  * @param attempt 1 at first; each retry raises it
  */
 public record ParentLink(String workflow, String key, int attempt) {
     /**
-     * The first byte of the message to the parent, which the payload of the child's last record follows. The message of
-     * a cancelled child is empty.
+     * The message to the parent has this byte or {@link #DONE}, and then the child's exception or result. The message
+     * of a cancelled child is empty.
      */
     public static final byte FAILED = 1;
 
@@ -32,7 +33,7 @@ public record ParentLink(String workflow, String key, int attempt) {
 
     private static final String PREFIX = "parent ";
 
-    /** Keeps a retried child from the releases that would send its outcome with the id of the first attempt. */
+    /** The prefix after a retry. Releases that would send the first attempt's id do not know it, and leave the run. */
     private static final String RETRIED = "retried by " + PREFIX;
 
     private static final char SEPARATOR = '\t';

@@ -14,15 +14,16 @@ import java.util.stream.Stream;
 
 /**
  * Notes which calls of {@code Workflows.patched} the recent owners of a run had in their code. A <em>mark</em> is a
- * text in {@code StoredRun.reason} with the patches that one owner always takes.
+ * text in {@code StoredRun.reason} that lists the patches that one owner's code always takes. It is unrelated to the
+ * marks of durable state.
  *
  * <p>Writing a record replaces the reason by the writer's mark. Claiming the run adds a mark, in the write that counts
  * the claim. Code without patches and earlier releases add none, so fewer marks than owners mean that an owner is
  * unknown.
  */
 public final class PatchMarks {
-    private static final String EDGE = "\u001f";
-    private static final Pattern MARK = Pattern.compile(EDGE + "([^" + EDGE + "]*)" + EDGE);
+    private static final String DELIMITER = "\u001f";
+    private static final Pattern MARK = Pattern.compile(DELIMITER + "([^" + DELIMITER + "]*)" + DELIMITER);
 
     private PatchMarks() {}
 
@@ -51,9 +52,10 @@ public final class PatchMarks {
                 : patches.stream()
                         .map(each -> URLEncoder.encode(each, StandardCharsets.UTF_8))
                         .sorted()
-                        .collect(Collectors.joining(",", EDGE, EDGE));
+                        .collect(Collectors.joining(",", DELIMITER, DELIMITER));
     }
 
+    /** Returns the patches of each mark in a reason. */
     public static List<Set<String>> in(String reason) {
         return MARK.matcher(reason)
                 .results()
@@ -64,6 +66,6 @@ public final class PatchMarks {
     }
 
     public static String removeFrom(String reason) {
-        return reason.contains(EDGE) ? MARK.matcher(reason).replaceAll("") : reason;
+        return reason.contains(DELIMITER) ? MARK.matcher(reason).replaceAll("") : reason;
     }
 }

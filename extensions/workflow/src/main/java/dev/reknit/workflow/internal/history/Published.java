@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and reads the records of {@code Workflows.publish}. A payload has the length and the text of the value, for
- * operators who lack its classes, and then the value. The record has the kind {@code PATCH}, because it has no effect
- * outside of the run, and a process whose code lacks the call should leave the run to other processes.
+ * operators who lack its classes, and then the value. The record has the kind {@code PATCH}, like that of {@code
+ * Workflows.patched}: neither has an effect outside of the run, and a process whose code lacks the call should leave
+ * the run to other processes.
  */
 public final class Published {
     public static final String NAME = "published value";

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An operator's retry appends a {@link Kind#RETRY} record. That <em>sets aside</em> the records of the failed step
  * and all that followed it, such as those of a {@code finally} block: they stay in the history, but the cursor skips
  * them. So no position, and therefore no step key, passes to another call. If the body repeats a call that was set
- * aside, the call gets its former position.
+ * aside, the call gets its former position. A negative position belongs to a compensation, and 0 to the run as a whole.
  */
 public final class Replay {
     private final List<StoredRecord> all;
@@ -28,8 +28,8 @@ public final class Replay {
     /** The records that this execution has appended. */
     private final List<StoredRecord> appended = new ArrayList<>();
 
-    /** The records to replay. */
-    private final List<StoredRecord> stored = new ArrayList<>();
+    /** The stored records, without those that were set aside, and those of the kinds BLOCK and RETRY. */
+    private final List<StoredRecord> toReplay = new ArrayList<>();
 
     /** The outcomes of the steps that were set aside and have not been called again, by position. */
     private final Map<Integer, StoredRecord> setAside = new TreeMap<>();
@@ -37,7 +37,7 @@ public final class Replay {
     /** For each step that {@link #bringForward} has moved, the position whose place it has taken. */
     private final Map<Integer, Integer> places = new HashMap<>();
 
-    private int next = 1;
+    private int next = 1; // Record 0 has the run's arguments.
 
     private int highestPosition;
     private boolean progressed;
@@ -50,11 +50,11 @@ public final class Replay {
             if (each.kind() == Kind.RETRY) {
                 setAsideFrom(each.position());
             } else if (each.kind() != Kind.BLOCK) {
-                int first = RetryRules.firstSetAside(each);
+                int first = RetryRules.firstSetAside(each); // The retry of a child sets records aside too.
                 if (first > 0) {
                     setAsideFrom(first);
                 }
-                stored.add(each);
+                toReplay.add(each);
                 setAside.remove(each.position());
             }
         }
@@ -62,8 +62,8 @@ public final class Replay {
 
     private void setAsideFrom(int position) {
         int first = (int)
-                stored.stream().takeWhile(each -> each.position() != position).count();
-        List<StoredRecord> tail = stored.subList(first, stored.size());
+                toReplay.stream().takeWhile(each -> each.position() != position).count();
+        List<StoredRecord> tail = toReplay.subList(first, toReplay.size());
         tail.stream().filter(Replay::isOutcome).forEach(each -> setAside.put(each.position(), each));
         tail.clear();
     }
@@ -114,14 +114,19 @@ public final class Replay {
 
     /**
      * Lets the records of a call change places with those of the next step, if the call has an outcome before the next
-     * wait. Records of the clock stay where they are.
+     * wait. This serves a body that iterates over a set without a fixed order. Records of the clock stay where they
+     * are.
      */
     public void bringForward(String name, Fingerprint arguments) {
         for (int i = next;
-                i < stored.size() && (isOfStep(stored.get(i)) || stored.get(i).kind() == Kind.CLOCK);
+                i < toReplay.size()
+                        && (isOfStep(toReplay.get(i)) || toReplay.get(i).kind() == Kind.CLOCK);
                 i++) {
-            if (isOutcome(stored.get(i)) && isOfCall(stored.get(i), name, arguments)) {
-                swap(Objects.requireNonNull(peek()).position(), stored.get(i).position(), stored.subList(next, i + 1));
+            if (isOutcome(toReplay.get(i)) && isOfCall(toReplay.get(i), name, arguments)) {
+                swap(
+                        Objects.requireNonNull(peek()).position(),
+                        toReplay.get(i).position(),
+                        toReplay.subList(next, i + 1));
                 return;
             }
         }
@@ -158,10 +163,10 @@ public final class Replay {
 
     /** Returns the records that follow an earlier value of {@link #passed}. */
     public List<StoredRecord> since(int passed) {
-        return Stream.concat(stored.stream(), appended.stream()).skip(passed).toList();
+        return Stream.concat(toReplay.stream(), appended.stream()).skip(passed).toList();
     }
 
-    /** Returns the names of the steps and children by which some records have acted outside of their run. */
+    /** Returns the distinct names of the steps and children that appear in some records. */
     public static List<String> stepsIn(List<StoredRecord> records) {
         return records.stream()
                 .filter(each -> isOfStep(each) || each.kind() == Kind.UNSAVED)
@@ -180,7 +185,7 @@ public final class Replay {
 
     /** Returns the names of the steps that have returned, in their order. */
     public List<String> completedSteps() {
-        return stored.stream()
+        return toReplay.stream()
                 .filter(each -> each.position() > 0 && isOutcome(each) && each.kind() != Kind.FAILURE)
                 .map(StoredRecord::name)
                 .toList();
@@ -192,12 +197,12 @@ public final class Replay {
     }
 
     public StoredRecord start() {
-        return stored.get(0);
+        return toReplay.get(0);
     }
 
     /** Returns the next stored record; null if all have been replayed. */
     public @Nullable StoredRecord peek() {
-        return next < stored.size() ? stored.get(next) : null;
+        return next < toReplay.size() ? toReplay.get(next) : null;
     }
 
     /** Consumes the record that {@link #peek} has returned. */

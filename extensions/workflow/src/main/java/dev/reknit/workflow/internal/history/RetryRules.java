@@ -10,7 +10,7 @@ public final class RetryRules {
     /** The reason that is stored with a run to make it skip its pending retry delay. */
     public static final String RETRY = "retry";
 
-    /** Like {@link #RETRY}, and confirms that a failed child may be resumed although a handler has called steps. */
+    /** Like {@link #RETRY}, and confirms that a failed child may be resumed although its parent called steps since. */
     public static final String FORCED_RETRY = "forced retry";
 
     /** The reason of an abandoned run. */
@@ -23,13 +23,15 @@ public final class RetryRules {
 
     private RetryRules() {}
 
+    /** Returns whether compensation has begun. Only its records and a parent link have negative positions. */
     public static boolean isCompensated(List<StoredRecord> history) {
         return history.stream().anyMatch(each -> each.position() < 0 && !ParentLink.is(each));
     }
 
     /**
      * Returns the number of records that a retry keeps. Only a final failure of a step or a final timeout of a wait is
-     * dropped, because the body has handled any earlier one. It has handled all if a child's failure has ended it.
+     * dropped, because the body has handled any earlier one. If a child's failure has ended the body, all records of
+     * the body are kept.
      */
     public static int recordsBeforeFailure(List<StoredRecord> history) {
         List<StoredRecord> body = history.stream()
@@ -39,7 +41,7 @@ public final class RetryRules {
         if (last < 0 || ChildFailure.in(history) != null) {
             return body.size();
         }
-        // Records before an earlier retry may have the same position, and must stay.
+        // Find the first record of the failed step. Those before an earlier retry have its position too, but must stay.
         int first = last;
         for (int i = last - 1; i > 0 && body.get(i).kind() != Kind.RETRY && !isChildRetry(body.get(i)); i--) {
             first = body.get(i).position() == body.get(last).position() ? i : first;
@@ -62,7 +64,7 @@ public final class RetryRules {
         return record.kind() == Kind.PATCH && record.name().startsWith(CHILD_RETRY);
     }
 
-    /** Returns the position from which a record sets the earlier ones aside; 0 if it does not. */
+    /** For the retry of a child, returns the position from which a replay skips the earlier records; otherwise 0. */
     static int firstSetAside(StoredRecord record) {
         return isChildRetry(record) && record.payload().length > 0
                 ? ByteBuffer.wrap(record.payload()).getInt()

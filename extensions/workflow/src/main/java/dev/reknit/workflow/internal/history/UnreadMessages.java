@@ -40,19 +40,20 @@ public final class UnreadMessages {
     /** Like {@link #among}, but includes the outcomes of children. */
     public static List<Message> withInternal(List<Message> sent, List<StoredRecord> history) {
         Set<UUID> received = new HashSet<>();
-        Map<String, Integer> unidentified = new HashMap<>();
+        Map<String, Integer> encryptedByName = new HashMap<>();
         for (StoredRecord each : history) {
             UUID id = each.kind() == StoredRecord.Kind.MESSAGE ? WaitRecords.messageId(each.payload()) : null;
             if (id != null) {
                 received.add(id);
             } else if (each.kind() == StoredRecord.Kind.MESSAGE) {
-                unidentified.merge(each.name(), 1, Integer::sum);
+                encryptedByName.merge(each.name(), 1, Integer::sum);
             }
         }
         List<Message> unread = new ArrayList<>();
         for (Message each : sent) {
+            // Each encrypted record accounts for one message of its name; the messages beyond that count are unread.
             if (!received.contains(each.id())
-                    && unidentified.merge(StoredRun.RECEIVING + each.topic(), -1, Integer::sum) < 0) {
+                    && encryptedByName.merge(StoredRun.RECEIVING + each.topic(), -1, Integer::sum) < 0) {
                 unread.add(each);
             }
         }

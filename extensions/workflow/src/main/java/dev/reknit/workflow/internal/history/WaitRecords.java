@@ -20,11 +20,12 @@ public final class WaitRecords {
         return payload.length < ID_BYTES ? null : new UUID(id.getLong(), id.getLong());
     }
 
+    /** Returns when a sleep ends or a wait times out, in epoch milliseconds. */
     public static long dueIn(StoredRecord record) {
         return ByteBuffer.wrap(record.payload()).getLong();
     }
 
-    /** Returns the labels of the children in the record of a wait. */
+    /** Returns the names and keys of the awaited children, which follow the due time; empty for other waits. */
     public static String awaitedIn(StoredRecord record) {
         int length = record.payload().length - Long.BYTES;
         return length <= 0 ? "" : new String(record.payload(), Long.BYTES, length, StandardCharsets.UTF_8);

@@ -64,6 +64,7 @@ public final class RunViews {
         if (record.kind() == Kind.AWAIT) {
             return new Detail(of(record), WaitRecords.awaitedIn(record), "");
         }
+        // The store returns an empty payload if it lacks the encryption key.
         if (!record.error().isEmpty() && record.payload().length == 0 && record.kind() != Kind.UNDO) {
             return new Detail(of(record), ENCRYPTED, "");
         }
@@ -78,6 +79,7 @@ public final class RunViews {
                 .collect(Collectors.joining("\n"));
     }
 
+    /** Parses the text of {@link #labels}. */
     public static List<Awaited> awaited(Detail record) {
         return LABEL.matcher(record.entry().kind().equals(Kind.AWAIT.name()) ? record.message() : "")
                 .results()
@@ -99,7 +101,7 @@ public final class RunViews {
         }
         Activity activity = activity(row, last.kind());
         SlowStep slow = run.isActive() ? row.step() : null;
-        boolean explains = activity == Activity.RETRYING
+        boolean showsException = activity == Activity.RETRYING
                 || run.state() == RunState.FAILED
                 || (run.state() == RunState.BLOCKED && last.kind() == Kind.BLOCK);
         String step = switch (activity) {
@@ -114,19 +116,19 @@ public final class RunViews {
                 slow == null ? step : slow.name(),
                 slow == null ? 0 : slow.since(),
                 activity == Activity.RETRYING ? last.attempt() : 0,
-                explains ? last.error() : "",
-                explains ? detail(last).message() : "",
+                showsException ? last.error() : "",
+                showsException ? detail(last).message() : "",
                 row.owner());
     }
 
     private static Activity activity(Row row, Kind last) {
         StoredRun run = row.run();
-        boolean parked = run.state() == RunState.WAITING
+        boolean waitsWithoutOwner = run.state() == RunState.WAITING
                 || (run.state() == RunState.UNDOING && run.reason().equals(StoredRun.RETRYING));
         if (!run.isActive()) {
             return Activity.NONE;
         }
-        if (!parked && row.owner().isEmpty()) {
+        if (!waitsWithoutOwner && row.owner().isEmpty()) {
             return Activity.STRANDED;
         }
         if (last == Kind.ATTEMPT) {
@@ -135,7 +137,7 @@ public final class RunViews {
         if (row.step() == null && (last == Kind.SLEEP || last == Kind.AWAIT)) {
             return last == Kind.SLEEP ? Activity.SLEEPING : Activity.RECEIVING;
         }
-        return parked ? Activity.QUEUED : Activity.EXECUTING;
+        return waitsWithoutOwner ? Activity.QUEUED : Activity.EXECUTING;
     }
 
     public static Summary withoutRecords(Run run) {
@@ -150,7 +152,7 @@ public final class RunViews {
                 .flatMap(List::stream);
     }
 
-    /** A run that keeps its thread is never overdue. */
+    /** A run that waits for a message on its thread needs no claim, so it is never overdue. */
     private static long dueOf(Run run) {
         return run.reason().equals(StoredRun.KEEPS_THREAD) ? Long.MAX_VALUE : run.due();
     }

@@ -19,6 +19,7 @@ public final class CallingThread {
         return environment == Environment.system() ? () -> {} : environment.bind();
     }
 
+    /** Returns whether this thread is in any transaction, including one that only a container knows. */
     public static boolean inTransaction() {
         return inOwnTransaction() || Hooks.IN_TRANSACTION.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
@@ -32,6 +33,7 @@ public final class CallingThread {
         }
     }
 
+    /** Returns whether this thread is in an atomic call, or a database transaction that durable objects can join. */
     public static boolean inOwnTransaction() {
         return AtomicUnit.current() != null
                 || Deciders.of(Environment.current()).current() != null;

@@ -67,7 +67,7 @@ public final class EngineUnderTest implements TestSupport {
         };
     }
 
-    /** The runs outlive the test, which must not report their threads as its own. */
+    /** Wakes the threads that wait for the test's time. Their runs outlive the test, and continue in real time. */
     private void releaseSleepers() {
         long began = System.nanoTime();
         while (!sleepersOfTest.isEmpty() && System.nanoTime() - began < Engine.DRAIN_NANOS) {
@@ -105,7 +105,7 @@ public final class EngineUnderTest implements TestSupport {
             return true;
         }
         Simulation test = followed;
-        if (test == null || test != testOfThread.get()) { // A test does not wait for an execution that is older.
+        if (test == null || test != testOfThread.get()) { // An execution from before the test waits in real time.
             return false;
         }
         sleepersOfTest.add(Thread.currentThread());

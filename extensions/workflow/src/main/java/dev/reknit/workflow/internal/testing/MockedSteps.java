@@ -44,7 +44,7 @@ public final class MockedSteps implements TestSupport.Mocks {
     /** The first step that a mock has answered although the history has its record next. */
     private @Nullable Method skipped;
 
-    /** The call of a method with a number, in the history of a run that follows some earlier records. */
+    /** Identifies the n-th call of a method in a run. {@code earlierRecords} differs after each continuation. */
     private record Call(UUID run, long earlierRecords, Method method, int number) {}
 
     /** The outcome of a stub, with a copy of its result from before the body could change it. */
@@ -62,7 +62,7 @@ public final class MockedSteps implements TestSupport.Mocks {
             return Fingerprint.of(new @Nullable Object[] {outcome.value()});
         }
 
-        /** Prefers the result itself, which may be a mock too. */
+        /** Returns the original result, which may be a mock too, unless the body has changed it; then a copy. */
         Outcome replayed() {
             return original.equals(fingerprint(outcome)) ? outcome : new Outcome(values.copy(copy), null);
         }
@@ -106,8 +106,8 @@ public final class MockedSteps implements TestSupport.Mocks {
         }
         execution.checkHalt();
         int before = execution.position();
-        Call call = next(method);
-        Outcome outcome = known(mock, call);
+        Call call = nextCall(method);
+        Outcome outcome = earlierOutcome(mock, call);
         if (outcome == null) {
             outcome = attempt(mock, method, arguments);
             if (execution.position() != before) { // A spy has called the real step, which is recorded.
@@ -143,12 +143,12 @@ public final class MockedSteps implements TestSupport.Mocks {
                         + ", which does not replay its record; serve a real object, since a replay executes no step";
     }
 
-    /** Compensates a stubbed step. A mock without state cannot run a private method. */
+    /** Compensates a stubbed step. Skips a private undo method, which needs real fields, except on a spy. */
     @Override
     public void undo(Undo undo) throws Throwable {
         Object mock = Objects.requireNonNull(undo.self());
-        Call call = next(undo.method());
-        if (known(mock, call) != null
+        Call call = nextCall(undo.method());
+        if (earlierOutcome(mock, call) != null
                 || (Modifier.isPrivate(undo.method().getModifiers())
                         && !Objects.requireNonNull(mockito).isSpy(mock))) {
             return;
@@ -165,7 +165,7 @@ public final class MockedSteps implements TestSupport.Mocks {
         outcomes(mock).put(call, Stubbed.of(new Outcome(null, null), undo.method()));
     }
 
-    private Call next(Method method) {
+    private Call nextCall(Method method) {
         return new Call(
                 execution.run.id(),
                 execution.continuation.earlierRecords(),
@@ -173,8 +173,8 @@ public final class MockedSteps implements TestSupport.Mocks {
                 calls.merge(method, 1, Integer::sum));
     }
 
-    /** An operator's retry repeats a stub that has failed after the latest record. */
-    private @Nullable Outcome known(Object mock, Call call) {
+    /** Returns null if the stub must be called: for the first time, or because an operator retries its failure. */
+    private @Nullable Outcome earlierOutcome(Object mock, Call call) {
         Stubbed stubbed = outcomes(mock).get(call);
         Outcome outcome = stubbed == null ? null : stubbed.replayed();
         return outcome != null && outcome.failure() != null && execution.isRetried() && execution.isLive()

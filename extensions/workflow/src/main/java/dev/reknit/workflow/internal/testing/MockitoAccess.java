@@ -18,7 +18,7 @@ final class MockitoAccess {
     /** The class that Mockito adds to the boot class path when it begins to mock without subclasses. */
     private static final String DISPATCHER = "org.mockito.internal.creation.bytebuddy.inject.MockMethodDispatcher";
 
-    private final Class<?> facade;
+    private final Class<?> mockitoClass;
     private volatile boolean hasAttached;
 
     /** Answers a call on a {@linkplain #standIn stand-in}. */
@@ -27,8 +27,8 @@ final class MockitoAccess {
         Object to(Method method, @Nullable Object[] arguments) throws Throwable;
     }
 
-    private MockitoAccess(Class<?> facade) {
-        this.facade = facade;
+    private MockitoAccess(Class<?> mockitoClass) {
+        this.mockitoClass = mockitoClass;
     }
 
     /** Returns null if a class loader does not have Mockito. */
@@ -66,12 +66,12 @@ final class MockitoAccess {
 
     /** Returns a further mock of the same types. Returns the mock itself if it cannot intercept one of its steps. */
     Object standIn(Object mock, Answer answer) throws ReflectiveOperationException {
-        Object made = get(details(mock), "MockingDetails", "getMockCreationSettings");
-        Class<?> mocked = (Class<?>) get(made, "mock.MockCreationSettings", "getTypeToMock");
+        Object creationSettings = get(details(mock), "MockingDetails", "getMockCreationSettings");
+        Class<?> mocked = (Class<?>) get(creationSettings, "mock.MockCreationSettings", "getTypeToMock");
         if (mock.getClass() != mocked && Overrides.methods(mocked).anyMatch(MockitoAccess::isFinalStep)) {
             return mock;
         }
-        Object settings = facade.getMethod("withSettings").invoke(null);
+        Object settings = mockitoClass.getMethod("withSettings").invoke(null);
         Class<?> builder = type("MockSettings");
         Class<?> answers = type("stubbing.Answer");
         builder.getMethod("stubOnly").invoke(settings);
@@ -79,19 +79,21 @@ final class MockitoAccess {
                 .invoke(
                         settings,
                         Proxy.newProxyInstance(answers.getClassLoader(), new Class<?>[] {answers}, of(answer)));
-        Collection<?> further = (Collection<?>) get(made, "mock.MockCreationSettings", "getExtraInterfaces");
-        if (!further.isEmpty()) {
+        Collection<?> extraInterfaces =
+                (Collection<?>) get(creationSettings, "mock.MockCreationSettings", "getExtraInterfaces");
+        if (!extraInterfaces.isEmpty()) {
             builder.getMethod("extraInterfaces", Class[].class)
-                    .invoke(settings, (Object) further.toArray(new Class<?>[0]));
+                    .invoke(settings, (Object) extraInterfaces.toArray(new Class<?>[0]));
         }
         return Objects.requireNonNull(
-                facade.getMethod("mock", Class.class, builder).invoke(null, mocked, settings));
+                mockitoClass.getMethod("mock", Class.class, builder).invoke(null, mocked, settings));
     }
 
     private static boolean isFinalStep(Method method) {
         return Modifier.isFinal(method.getModifiers()) && Declared.of(method).annotation(Step.class) != null;
     }
 
+    /** Implements Mockito's own {@code Answer}, whose only argument is the invocation. */
     private InvocationHandler of(Answer answer) {
         return (proxy, method, arguments) -> method.getDeclaringClass() == Object.class
                 ? method.invoke(answer, arguments)
@@ -111,7 +113,7 @@ final class MockitoAccess {
 
     private Object details(Object object) throws ReflectiveOperationException {
         return Objects.requireNonNull(
-                facade.getMethod("mockingDetails", Object.class).invoke(null, object));
+                mockitoClass.getMethod("mockingDetails", Object.class).invoke(null, object));
     }
 
     private Object get(Object owner, String type, String getter) throws ReflectiveOperationException {
@@ -119,6 +121,6 @@ final class MockitoAccess {
     }
 
     private Class<?> type(String name) throws ClassNotFoundException {
-        return Class.forName("org.mockito." + name, false, facade.getClassLoader());
+        return Class.forName("org.mockito." + name, false, mockitoClass.getClassLoader());
     }
 }

@@ -18,8 +18,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects an engine to the virtual time of a test. The engine's poller answers each poll, because the thread that moves
- * the time may be in a transaction. Thread-safe.
+ * Connects an engine to the virtual time of a test. The test calls {@link #poll} to start the due runs, and to learn
+ * when the next is due. The engine's poller thread does that work, because the test's thread may be in a transaction.
+ * Thread-safe.
  */
 final class SimulatedRuns implements Simulation.Source {
     /** Limits the wait for a poller that itself waits for the time, because its store is unavailable. */
@@ -29,7 +30,7 @@ final class SimulatedRuns implements Simulation.Source {
     private final Scheduler.Cancellable registration;
     private final ConcurrentLinkedQueue<CompletableFuture<Long>> polls = new ConcurrentLinkedQueue<>();
 
-    /** One step of the time may both end a run and let it expire, so its handles find its outcome here. */
+    /** The outcomes of ended runs, because one advance of the time may both end a run and purge it from the store. */
     private final Map<UUID, Ended> ended = new ConcurrentHashMap<>();
 
     private volatile boolean closed;

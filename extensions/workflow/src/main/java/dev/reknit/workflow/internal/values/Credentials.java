@@ -59,6 +59,7 @@ public final class Credentials {
     }
 
     private static Throwable mask(Throwable failure, Map<Throwable, Throwable> seen) {
+        // The placeholder ends a cycle of causes.
         Throwable known =
                 seen.putIfAbsent(failure, new Masked(failure.getClass().getName(), null));
         if (known != null) {
@@ -80,7 +81,7 @@ public final class Credentials {
         return shown;
     }
 
-    /** Its message begins with the class of the original. */
+    /** The substitute for an exception. Its message begins with the class of the original. */
     private static final class Masked extends Exception {
         private static final long serialVersionUID = 1;
 

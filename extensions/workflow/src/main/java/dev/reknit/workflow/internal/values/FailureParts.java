@@ -86,20 +86,22 @@ public final class FailureParts {
     }
 
     /**
-     * Returns whether an object may be copied field by field. As for the library classes of durable state, a field on
-     * the path to it must be declared as its class, as a supertype, or as a class of its package.
+     * Returns whether an object may be copied field by field. It must be plain data, without state in a JDK superclass.
+     * Also, {@code declared}, the types of the fields that lead from the exception to it, must include its class, a
+     * supertype, or a class of its package.
      */
     static boolean isAllowed(Class<?> type, Set<Class<?>> declared) {
-        Class<?> base = type;
-        while (!JdkFields.isPlatform(base) && base.getSuperclass() != null) {
-            base = base.getSuperclass();
+        Class<?> jdkSuperclass = type;
+        while (!JdkFields.isPlatform(jdkSuperclass) && jdkSuperclass.getSuperclass() != null) {
+            jdkSuperclass = jdkSuperclass.getSuperclass();
         }
-        boolean inheritsNoState = Stream.<Class<?>>iterate(base, Objects::nonNull, Class::getSuperclass)
+        boolean inheritsNoState = Stream.<Class<?>>iterate(jdkSuperclass, Objects::nonNull, Class::getSuperclass)
                 .flatMap(each -> Stream.of(each.getDeclaredFields()))
                 .allMatch(each -> (each.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0);
-        return base != type
-                && base != Record.class
-                && (base == Object.class || (Modifier.isAbstract(base.getModifiers()) && inheritsNoState))
+        return jdkSuperclass != type
+                && jdkSuperclass != Record.class
+                && (jdkSuperclass == Object.class
+                        || (Modifier.isAbstract(jdkSuperclass.getModifiers()) && inheritsNoState))
                 && !type.isAnonymousClass()
                 && !AutoCloseable.class.isAssignableFrom(type)
                 && !Executor.class.isAssignableFrom(type)

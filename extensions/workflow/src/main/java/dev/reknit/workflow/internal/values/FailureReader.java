@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Restores an exception from the tree of a {@link FailureWriter}. Classes and fields are matched by name or by
- * {@link FormerNames}. No constructor runs.
+ * {@link FormerNames}. No constructor runs. A node is a plain value, or an array that begins with its kind. {@code
+ * declared} has the types of the fields that lead to a node, which limit the classes that it may have.
  *
  * @param owner the class of the step or workflow that has thrown the exception, if it is known
  */
@@ -178,7 +179,10 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
                         + name + "\"), and name it in the throws clause of the step"));
     }
 
-    /** Returns the classes that the step, its current callers or the code that has thrown the exception name. */
+    /**
+     * Returns the candidates for a renamed exception class: all classes that are referred to by the step's class, the
+     * current stack or the recorded stack trace.
+     */
     private Stream<Class<?>> namedByCallers(Object @Nullable [] trace) {
         List<StackTraceElement> frames = new ArrayList<>(List.of(new Throwable().getStackTrace()));
         try {

@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * An exception as text, which an operator can read without the exception's classes. The report is stored in a payload,
  * so that it is encrypted with the store. Its format is an array that begins like the arrays of {@link LegacyFailures}.
- * Stack traces are compressed, because a folder store holds its failed runs in the heap.
+ * Stack traces are compressed, because a folder store holds its failed runs in the heap. The array may also carry the
+ * tree of a {@link FailureWriter}, from which the exception is restored.
  *
  * @param trace the stack trace with its causes; empty if it was not recorded
  */
 public record FailureReport(String type, @Nullable String message, String trace) {
+    // Indexes in the array. 0 and 1 have the class and message; only LegacyFailures reads 2 and 3.
     private static final int TRACE = 4;
     private static final int SERIALIZED = 5;
     private static final int TREE = 6;
@@ -38,6 +40,7 @@ public record FailureReport(String type, @Nullable String message, String trace)
 
     /** Returns the report in a record; null if it has none. */
     public static @Nullable FailureReport in(StoredRecord record) {
+        // A step's payload begins with the fingerprint of its arguments; that of an attempt also has a due time.
         int from = switch (record.kind()) {
             case FAILURE -> Fingerprint.BYTES;
             case ATTEMPT -> Fingerprint.BYTES + Long.BYTES;

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts an exception into a tree of JDK values. The value of a field is encoded like the result of a step if that is
- * possible. Otherwise it is taken apart, and each part that cannot be recorded becomes null.
+ * possible. Otherwise it is taken apart, and each part that cannot be recorded becomes null. {@code declared} has the
+ * types of the fields that lead to a value, which decide whether it may be taken apart.
  */
 final class FailureWriter {
     private static final int MAX_BYTES = 512 << 10;
@@ -44,7 +45,7 @@ final class FailureWriter {
     /** The bytes that each node counts in addition to its data, which limits the number of nodes. */
     private static final int NODE_BYTES = 64;
 
-    private final Values ofStep;
+    private final Values stepEncoding;
 
     /** The objects between the exception and the current value. A reference to one of them becomes null. */
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -55,9 +56,9 @@ final class FailureWriter {
     private int bytesLeft = MAX_BYTES;
     private int traceBytesLeft = MAX_TRACE_BYTES;
 
-    FailureWriter(Values ofStep) {
-        this.ofStep = ofStep;
-        values = ofStep;
+    FailureWriter(Values stepEncoding) {
+        this.stepEncoding = stepEncoding;
+        values = stepEncoding;
     }
 
     /** Returns the tree of an exception that a step or workflow has thrown. */
@@ -76,12 +77,15 @@ final class FailureWriter {
             return value;
         }
         if (value instanceof String text) {
-            return fits(text.getBytes(StandardCharsets.UTF_8).length) ? text : null;
+            return reserveBytes(text.getBytes(StandardCharsets.UTF_8).length) ? text : null;
         }
         if (value instanceof StackTraceElement[] trace) {
             return trace(trace);
         }
-        if (path.size() == MAX_DEPTH || !fits(0) || Credentials.isRequest(value.getClass()) || !path.add(value)) {
+        if (path.size() == MAX_DEPTH
+                || !reserveBytes(0)
+                || Credentials.isRequest(value.getClass())
+                || !path.add(value)) {
             return null;
         }
         try {
@@ -89,11 +93,11 @@ final class FailureWriter {
                 return exception(failure);
             }
             if (value instanceof Class<?> type) {
-                return isNamed(type) ? new Object[] {FailureParts.CLASS, type.getName()} : null;
+                return isLoadableByName(type) ? new Object[] {FailureParts.CLASS, type.getName()} : null;
             }
             if (value instanceof URL url) {
                 String text = url.toString();
-                return fits(text.length()) ? new Object[] {FailureParts.URL, text} : null;
+                return reserveBytes(text.length()) ? new Object[] {FailureParts.URL, text} : null;
             }
             if (value instanceof InetAddress address) {
                 String text = address.toString(); // Unlike getHostName, this makes no lookup.
@@ -103,15 +107,15 @@ final class FailureWriter {
             }
             byte[] bytes = encoded(value);
             if (bytes != null) {
-                return fits(bytes.length) ? new Object[] {FailureParts.VALUE, bytes} : null;
+                return reserveBytes(bytes.length) ? new Object[] {FailureParts.VALUE, bytes} : null;
             }
-            return parts(value, variable, declared);
+            return takeApart(value, variable, declared);
         } finally {
             path.remove(value);
         }
     }
 
-    private boolean fits(int bytes) {
+    private boolean reserveBytes(int bytes) {
         boolean fits = bytes + NODE_BYTES <= bytesLeft;
         bytesLeft -= fits ? bytes + NODE_BYTES : 0;
         return fits;
@@ -119,12 +123,12 @@ final class FailureWriter {
 
     private Object exception(Throwable failure) {
         Class<?> type = failure.getClass();
-        while (!isNamed(type)) {
+        while (!isLoadableByName(type)) {
             type = Objects.requireNonNull(type.getSuperclass()); // No handler can name the class.
         }
         Values outerValues = values;
         String outerMessage = message;
-        values = ofStep.within(type);
+        values = stepEncoding.within(type);
         message = Objects.toString(FailureReport.rawMessage(failure), "");
         Map<String, @Nullable Object> inherited = JdkFields.of(failure);
         // The JVM derives this message from the failed instruction.
@@ -142,10 +146,10 @@ final class FailureWriter {
     }
 
     /** Returns whether another process finds a class by its name. */
-    private boolean isNamed(Class<?> type) {
+    private boolean isLoadableByName(Class<?> type) {
         try {
             return !GeneratedClasses.isContainerMade(type.getName(), type.isSynthetic())
-                    && Class.forName(type.getName(), false, ofStep.loader) == type;
+                    && Class.forName(type.getName(), false, stepEncoding.loader) == type;
         } catch (ClassNotFoundException | LinkageError hidden) {
             return false;
         }
@@ -174,8 +178,9 @@ final class FailureWriter {
     }
 
     /**
-     * Rejects requests, and the objects that durable state would save as those of a library, but that must be taken apart. Durable
-     * state saves transient fields if the class is not serializable, and otherwise drops even the parts of the message.
+     * Throws to keep an object out of the encoding of durable state: an HTTP request, or an object whose transient
+     * fields that encoding would mishandle. It saves them, secrets included, if the class is not serializable.
+     * Otherwise it drops them, even if the exception's message needs them.
      */
     private Object checkLibraryObject(Object object) {
         if (Credentials.isRequest(object.getClass())) {
@@ -199,11 +204,11 @@ final class FailureWriter {
         return value instanceof String text && !text.isEmpty() && message.contains(text);
     }
 
-    private @Nullable Object parts(Object value, Class<?> variable, Set<Class<?>> declared) {
+    private @Nullable Object takeApart(Object value, Class<?> variable, Set<Class<?>> declared) {
         Class<?> type = value.getClass();
         try {
             if (value instanceof Object[] array) {
-                return isNamed(type)
+                return isLoadableByName(type)
                         ? elements(
                                 List.of(FailureParts.ARRAY, type.getName()),
                                 Stream.of(array),
@@ -211,7 +216,7 @@ final class FailureWriter {
                                 declared)
                         : null;
             }
-            if (FailureParts.isAllowed(type, declared) && isNamed(type)) {
+            if (FailureParts.isAllowed(type, declared) && isLoadableByName(type)) {
                 return new Object[] {
                     FailureParts.OBJECT, RecordedHandles.storedName(type.getName()), fields(value, type, declared)
                 };
@@ -235,7 +240,7 @@ final class FailureWriter {
     private @Nullable Object elements(
             List<String> head, Stream<?> elements, Class<?> variable, Set<Class<?>> declared) {
         List<?> all = elements.limit(MAX_BYTES).toList();
-        if (!fits(all.size() * Long.BYTES)) {
+        if (!reserveBytes(all.size() * Long.BYTES)) {
             return null;
         }
         List<@Nullable Object> node = new ArrayList<>(head);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records exceptions with their class and state. A payload is a {@link FailureReport}, followed by the tree of a
- * {@link FailureWriter}.
+ * {@link FailureWriter}. Also has the helpers for reflection that this module shares.
  */
 public final class Failures {
     private Failures() {}
@@ -22,7 +22,7 @@ public final class Failures {
     public static byte[] encode(Throwable failure, Values values) {
         FailureWriter writer = new FailureWriter(values);
         byte[] tree = Values.PLAIN.encode(writer.tree(failure));
-        return FailureReport.of(failure, true).encode(tree, writer.omitted());
+        return FailureReport.of(failure, /* withTrace= */ true).encode(tree, writer.omitted());
     }
 
     /**
@@ -67,6 +67,7 @@ public final class Failures {
         return fields;
     }
 
+    /** Returns the default value of a type: null, zero or false. */
     public static @Nullable Object zero(Class<?> type) {
         return type == void.class ? null : Array.get(Array.newInstance(type, 1), 0);
     }

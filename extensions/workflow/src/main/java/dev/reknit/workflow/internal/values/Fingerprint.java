@@ -56,7 +56,8 @@ public record Fingerprint(long value, int classes, int fields) {
      * without visible parts is hashed by its encoding.
      */
     public static long ofDecoded(@Nullable Object[] arguments, Values values) {
-        return new Walk(each -> text(new String(values.encode(each), StandardCharsets.ISO_8859_1))).hash(arguments, 0);
+        return new Walk(each -> hashText(new String(values.encode(each), StandardCharsets.ISO_8859_1)))
+                .hash(arguments, 0);
     }
 
     /**
@@ -83,7 +84,7 @@ public record Fingerprint(long value, int classes, int fields) {
         return mixed ^ (mixed >>> 27);
     }
 
-    private static long text(String text) {
+    private static long hashText(String text) {
         return text.chars().asLongStream().reduce(1, Fingerprint::mix);
     }
 
@@ -96,23 +97,23 @@ public record Fingerprint(long value, int classes, int fields) {
          */
         private final Map<Object, long[]> known = new IdentityHashMap<>();
 
-        private final ToLongFunction<Object> opaque;
+        private final ToLongFunction<Object> hashOfOpaque;
 
-        Walk(ToLongFunction<Object> opaque) {
-            this.opaque = opaque;
+        Walk(ToLongFunction<Object> hashOfOpaque) {
+            this.hashOfOpaque = hashOfOpaque;
         }
 
         long hash(@Nullable Object value, int depth) {
             if (value == null || depth == MAX_DEPTH) {
                 return 0;
             } else if (value instanceof Enum<?> constant) {
-                return text(constant.name());
+                return hashText(constant.name());
             } else if (value instanceof java.util.Date date) {
                 return date.getTime();
             } else if (value instanceof Pattern pattern) {
-                return mix(text(pattern.pattern()), pattern.flags());
+                return mix(hashText(pattern.pattern()), pattern.flags());
             } else if (isText(value)) {
-                return text(value.toString());
+                return hashText(value.toString());
             }
             long[] hashes = known.computeIfAbsent(value, any -> new long[MAX_DEPTH]);
             if (hashes[depth] == 0) {
@@ -164,7 +165,7 @@ public record Fingerprint(long value, int classes, int fields) {
             }
             return type.isRecord() || (value instanceof Saveable && !type.isAnnotationPresent(Checkpointed.class))
                     ? ofFields(value, depth)
-                    : opaque.applyAsLong(value);
+                    : hashOfOpaque.applyAsLong(value);
         }
 
         private static <T> List<@Nullable Object> parts(StateCodec<T> codec, Object value) {

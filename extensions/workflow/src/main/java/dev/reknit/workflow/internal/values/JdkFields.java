@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and sets the private fields that an exception inherits from the JDK, such as its message or SQL state. Java
- * serialization is the only access to them. Each stream has a single object, whose references are replaced by their
- * numbers, and exists only in memory, so stored bytes never select a class to deserialize. The grammar is that of the
- * Java Object Serialization Specification, section 6.4.
+ * serialization is the only access to them. Each stream has a single object, whose references are replaced by indexes
+ * into a list, and exists only in memory, so stored bytes never select a class to deserialize. The grammar is that of
+ * the Java Object Serialization Specification, section 6.4.
  */
 public final class JdkFields implements ObjectStreamConstants {
     /** The name of the field that has the message of a constructor. */
@@ -41,12 +41,15 @@ public final class JdkFields implements ObjectStreamConstants {
     static final String TRACE = "Throwable.stackTrace";
     static final String SUPPRESSED = "Throwable.suppressedExceptions";
 
-    /** The name of a class descriptor that follows the fields of the JDK's classes. Its annotation is the exception. */
+    /**
+     * The name of a dummy class descriptor that follows the fields of the JDK's classes. It refers back to the
+     * exception, so {@link Input#resolveClass} gets that object before a subclass's {@code readObject} runs.
+     */
     private static final String END = Object.class.getName();
 
     private JdkFields() {}
 
-    /** Returns whether a class belongs to the JDK. The agent puts Reknit on the boot class path, so no loader shows that. */
+    /** Returns whether a class belongs to the JDK. Its loader cannot show that, since the agent shares the JDK's. */
     public static boolean isPlatform(Class<?> type) {
         String module = Objects.toString(type.getModule().getName(), "");
         return module.startsWith("java.") || module.startsWith("jdk.");
@@ -78,7 +81,7 @@ public final class JdkFields implements ObjectStreamConstants {
             for (ObjectStreamClass level : levels(failure.getClass())) {
                 for (ObjectStreamField each : level.getFields()) {
                     Object value = capture.next(each.getTypeCode());
-                    if (value != failure) {
+                    if (value != failure) { // Throwable stores an unset cause as a reference to itself.
                         fields.put(name(level, each), value);
                     }
                 }
@@ -121,6 +124,7 @@ public final class JdkFields implements ObjectStreamConstants {
         return made;
     }
 
+    /** Writes the serialized form of an exception, and adds the objects in its fields to {@code references}. */
     private static byte[] stream(Class<?> type, Map<String, @Nullable Object> fields, List<Object> references)
             throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -129,7 +133,8 @@ public final class JdkFields implements ObjectStreamConstants {
         out.writeShort(STREAM_VERSION);
         out.writeByte(TC_OBJECT);
         List<ObjectStreamClass> levels = levels(type);
-        int handles = isPlatform(type) ? 0 : describe(ObjectStreamClass.lookup(type), List.of(), false, out);
+        int handles =
+                isPlatform(type) ? 0 : describe(ObjectStreamClass.lookup(type), List.of(), /* hasEnd= */ false, out);
         for (int i = levels.size() - 1; i >= 0; i--) {
             handles += describe(levels.get(i), List.of(levels.get(i).getFields()), i == levels.size() - 1, out);
         }
@@ -142,7 +147,7 @@ public final class JdkFields implements ObjectStreamConstants {
                     writePrimitive(each.getTypeCode(), value != null ? value : Failures.zero(each.getType()), out);
                 } else if (name.equals(CAUSE) && !fields.containsKey(name)) {
                     out.writeByte(TC_REFERENCE);
-                    out.writeInt(baseWireHandle + handles);
+                    out.writeInt(baseWireHandle + handles); // the exception itself
                 } else if (value == null) {
                     out.writeByte(TC_NULL);
                 } else {
@@ -154,11 +159,11 @@ public final class JdkFields implements ObjectStreamConstants {
         }
         out.writeByte(TC_CLASSDESC);
         out.writeUTF(END);
-        out.writeLong(0);
-        out.writeByte(0);
-        out.writeShort(0);
+        out.writeLong(0); // serialVersionUID
+        out.writeByte(0); // flags
+        out.writeShort(0); // number of fields
         out.writeByte(TC_REFERENCE);
-        out.writeInt(baseWireHandle + handles);
+        out.writeInt(baseWireHandle + handles); // the exception itself
         out.write(new byte[] {TC_ENDBLOCKDATA, TC_NULL, TC_ENDBLOCKDATA}); // no superclass, and no further data
         return bytes.toByteArray();
     }

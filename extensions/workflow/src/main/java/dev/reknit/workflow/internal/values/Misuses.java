@@ -6,10 +6,10 @@ import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.function.Supplier;
 
-/** Recognizes the exceptions with which Reknit reports a wrong use of workflows, and words some of them. */
+/** Recognizes the exceptions with which Reknit reports a wrong use of workflows, and creates some of them. */
 public final class Misuses {
     /**
-     * Ends the message of the one rejection that depends on data. It must not change, because it identifies that
+     * Ends the message of the rejection of a key that another run has. It must not change, because it identifies that
      * rejection in the recorded exceptions of all releases.
      */
     public static final String KEY_IN_USE = " exists with other arguments. Repeat the same call, or use a new key";

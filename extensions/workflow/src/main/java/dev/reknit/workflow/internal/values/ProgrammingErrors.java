@@ -40,7 +40,8 @@ public final class ProgrammingErrors {
 
     /**
      * Returns whether an exception indicates such a bug. Code catches most of these types on purpose, and throws another
-     * exception in their place. The first two remain bugs in any wrapper.
+     * exception in their place. So a cause counts only within the JDK's generic wrappers, except for a null pointer or
+     * a failed cast, which always counts.
      */
     public static boolean includes(Throwable thrown) {
         boolean isWrappedOnPurpose = false;
@@ -57,7 +58,7 @@ public final class ProgrammingErrors {
         return false;
     }
 
-    /** An application throws its own subclass of these types on purpose. */
+    /** Excludes an application's own subclasses of the listed types, which it throws on purpose. */
     private static boolean isListed(Throwable failure) {
         if (!JdkFields.isPlatform(failure.getClass())
                 && !failure.getClass().getPackageName().equals("kotlin")) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * recorded order. A table that is rebuilt would have the order of its process: the hash codes of enum constants differ
  * between processes, and {@code Set.of} and {@code Map.of} begin their iteration at a random place.
  *
- * <p>Concurrent, synchronized and identity tables have no linked subclass. Such a table keeps its class if its order is
- * the same in every process, or if a declared type may need that class.
+ * <p>Concurrent, synchronized and identity tables are <em>unlinked</em>: they have no linked subclass. Such a table
+ * keeps its class if its order is the same in every process, or if a declared type may need that class.
  */
 final class TableOrder implements UnaryOperator<Object> {
     private static final Pattern UNLINKED_TYPES =
@@ -41,10 +41,10 @@ final class TableOrder implements UnaryOperator<Object> {
 
     private boolean keepsUnlinked;
     private boolean hasTable;
-    private boolean hasConstructor;
+    private boolean hasRecord;
     private @Nullable Object unordered;
 
-    /** Creates the substitution for a value whose declared type names, or does not name, a table without links. */
+    /** Takes whether the value's declared type names an unlinked table, so that such tables must keep their class. */
     TableOrder(boolean keepsUnlinked) {
         this.keepsUnlinked = keepsUnlinked;
     }
@@ -58,7 +58,7 @@ final class TableOrder implements UnaryOperator<Object> {
     public Object apply(Object object) {
         Collection<?> keys = keysOf(object);
         if (keys == null) {
-            hasConstructor |= object instanceof Record;
+            hasRecord |= object instanceof Record;
             keepsUnlinked |= !object.getClass().isArray() && DECLARES_UNLINKED.get(object.getClass());
             return object;
         }
@@ -66,7 +66,7 @@ final class TableOrder implements UnaryOperator<Object> {
             return object;
         }
         hasTable = true;
-        if (isSalted(object)) {
+        if (isJdkImmutable(object)) {
             return object instanceof Map<?, ?> map
                     ? Collections.unmodifiableMap(new LinkedHashMap<>(map))
                     : Collections.unmodifiableSet(new LinkedHashSet<>(keys));
@@ -76,6 +76,7 @@ final class TableOrder implements UnaryOperator<Object> {
             return object;
         }
         Object linked = object instanceof Map<?, ?> map ? new LinkedHashMap<>(map) : new LinkedHashSet<>(keys);
+        // The sizes differ if an identity map has keys that are equal.
         if (hasLinkedSubclass
                 || (!keepsUnlinked && Objects.requireNonNull(keysOf(linked)).size() == keys.size())) {
             return linked;
@@ -84,9 +85,9 @@ final class TableOrder implements UnaryOperator<Object> {
         return object;
     }
 
-    /** Returns whether a copy may contain a table whose order differs between processes. */
+    /** Returns whether a decoded copy may lose an order: a table stayed unlinked, or a Java record may copy one. */
     boolean isDoubtful() {
-        return unordered != null || (hasTable && hasConstructor);
+        return unordered != null || (hasTable && hasRecord);
     }
 
     /** Returns whether an object of a copy is a table whose order differs between processes. */
@@ -105,13 +106,13 @@ final class TableOrder implements UnaryOperator<Object> {
                     || map instanceof ConcurrentHashMap<?, ?>
                     || map instanceof Hashtable<?, ?>
                     || map instanceof IdentityHashMap<?, ?>;
-            return hashed || isSalted(map) ? map.keySet() : null;
+            return hashed || isJdkImmutable(map) ? map.keySet() : null;
         }
         return object instanceof Set<?> set
                         && (set instanceof HashSet<?>
                                 || set instanceof ConcurrentHashMap.KeySetView<?, ?>
                                 || set instanceof TrackedKeySet<?>
-                                || isSalted(set))
+                                || isJdkImmutable(set))
                 ? set
                 : null;
     }
@@ -121,12 +122,12 @@ final class TableOrder implements UnaryOperator<Object> {
     }
 
     /** Returns whether a set or map is one of {@code Set.of} or {@code Map.of}. */
-    private static boolean isSalted(Object table) {
+    private static boolean isJdkImmutable(Object table) {
         return table.getClass().getEnclosingClass() == Set.of().getClass().getEnclosingClass();
     }
 
     private static boolean dependsOnProcess(Object table, Collection<?> keys) {
-        return isSalted(table)
+        return isJdkImmutable(table)
                 || table instanceof IdentityHashMap<?, ?>
                 || !keys.stream().allMatch(each -> each instanceof String || each instanceof UUID || isNumber(each));
     }

@@ -23,9 +23,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the values of one method, each with the descriptions of its classes. Thread-safe. */
+/** Encodes the arguments and results of one method, each with the descriptions of its classes. Thread-safe. */
 public final class Values {
     private static final int MAX_BYTES = 1 << 20;
+
+    /** A value is encoded like a journaled call that has it as its only argument. */
     private static final CallShape VALUE =
             CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
 
@@ -82,7 +84,7 @@ public final class Values {
         }
         TableOrder order = new TableOrder(declaresUnlinked);
         byte[] bytes = write(value, each -> order.apply(substitute.apply(each)));
-        if (order.isDoubtful() && !reportedOrder && hasUnorderedTable(bytes, 0, true)) {
+        if (order.isDoubtful() && !reportedOrder && hasUnorderedTable(bytes, 0, /* keepsOrder= */ true)) {
             reportedOrder = true;
             String names = declared.stream().map(Type::getTypeName).collect(Collectors.joining(", "));
             Environment.current().publish(WorkflowCode.WORKFLOW_ORDER_NOT_RECORDED.with(names));
@@ -91,13 +93,14 @@ public final class Values {
     }
 
     /**
-     * Returns whether a copy of a value has a table whose order differs between processes.
+     * Returns whether a decoded value has a set or map whose order differs between processes.
      *
-     * @param keepsOrder whether woven records keep the order of the tables that they copy
+     * @param keepsOrder whether the constructors of woven Java records keep the order of the sets and maps they copy
      */
     public boolean hasUnorderedTable(byte[] bytes, int from, boolean keepsOrder) {
         AtomicBoolean found = new AtomicBoolean();
         try {
+            // Encodes the value again only to visit each of its objects.
             write(Objects.requireNonNull(decode(bytes, from, keepsOrder)), each -> {
                 found.compareAndSet(false, TableOrder.isUnordered(each));
                 return each;
