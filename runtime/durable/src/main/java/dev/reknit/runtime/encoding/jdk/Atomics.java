@@ -45,6 +45,7 @@ final class Atomics {
                 AtomicReferenceArray::length,
                 AtomicReferenceArray::get,
                 (array, index, from) -> array.set(index, from.takeReference())));
+        // The strings declare the stored fields, in the syntax of Shape: "=" is final, and "~" is not.
         add(BuiltIn.<DoubleAdder>object(
                 DoubleAdder.class,
                 DoubleAdder.class.getName(),
@@ -136,7 +137,7 @@ final class Atomics {
             int count = length.applyAsInt(cast(array));
             to.putInt(count);
             for (int i = 0; i < count; i++) {
-                to.between();
+                to.between(); // A long record may be split here.
                 to.putReference(element.apply(cast(array), i));
             }
         }
@@ -147,11 +148,11 @@ final class Atomics {
         }
 
         @Override
-        public void refill(Object there, StateReader from) {
+        public void refill(Object existing, StateReader from) {
             int saved = from.takeLength();
-            if (saved != length.applyAsInt(cast(there))) {
+            if (saved != length.applyAsInt(cast(existing))) {
                 throw new StateReadException("A final field refers to an " + type().getSimpleName() + " of "
-                        + length.applyAsInt(cast(there)) + " elements, and the saved state has one of " + saved
+                        + length.applyAsInt(cast(existing)) + " elements, and the saved state has one of " + saved
                         + " for it. Create it with that length in the constructor, or make the field not final.");
             }
         }

@@ -34,19 +34,19 @@ public final class BitSetSerializer extends Serializer {
     public void write(Object object, StateWriter to) {
         long[] words = ((BitSet) object).toLongArray();
         to.putInt(words.length);
-        int place = to.room(words.length * Long.BYTES);
-        Primitives.copyOut(words, 0, words.length, place, to);
+        int offset = to.room(words.length * Long.BYTES);
+        Primitives.copyOut(words, 0, words.length, offset, to);
     }
 
     @Override
     public Object make(StateReader from) {
-        from.takeLength();
+        from.takeLength(); // Skipped, since a BitSet grows as it is filled.
         return new TrackedBitSet();
     }
 
     @Override
-    public void clear(Object there) {
-        ((BitSet) there).clear();
+    public void clear(Object existing) {
+        ((BitSet) existing).clear();
     }
 
     @Override

@@ -32,11 +32,12 @@ final class BlockingQueues {
                         CAPACITY + "\n=fair Z",
                         (queue, to) -> {
                             to.putInt(capacity(queue));
+                            // Fairness has no getter, so find the lock among the queue's serialized fields.
                             to.putBoolean(Shown.by(queue).stream()
                                     .anyMatch(each -> each instanceof ReentrantLock lock && lock.isFair()));
                         },
                         (from, size) -> new ArrayBlockingQueue<>(capacity(from), from.takeBoolean())),
-                false);
+                /* comparesElements= */ false);
         add(
                 PriorityBlockingQueue.class,
                 new Basis<>(
@@ -44,10 +45,10 @@ final class BlockingQueues {
                         (queue, to) -> to.putComparator(queue, ((PriorityBlockingQueue<?>) queue).comparator()),
                         (from, size) ->
                                 new PriorityBlockingQueue<>(Math.max(1, size), MutableCollections.comparator(from))),
-                true);
-        add(DelayQueue.class, Basis.sized(any -> new DelayQueue<>()), true);
-        add(LinkedTransferQueue.class, Basis.sized(any -> new LinkedTransferQueue<>()), false);
-        add(SynchronousQueue.class, Basis.sized(any -> new SynchronousQueue<>()), false);
+                /* comparesElements= */ true);
+        add(DelayQueue.class, Basis.sized(any -> new DelayQueue<>()), /* comparesElements= */ true);
+        add(LinkedTransferQueue.class, Basis.sized(any -> new LinkedTransferQueue<>()), /* comparesElements= */ false);
+        add(SynchronousQueue.class, Basis.sized(any -> new SynchronousQueue<>()), /* comparesElements= */ false);
     }
 
     private BlockingQueues() {}
@@ -59,11 +60,11 @@ final class BlockingQueues {
                         CAPACITY,
                         (queue, to) -> to.putInt(capacity(queue)),
                         (from, size) -> make.apply(capacity(from))),
-                false);
+                /* comparesElements= */ false);
     }
 
-    private static void add(Class<?> type, Basis<BlockingQueue<?>> basis, boolean compares) {
-        ALL.put(type, ElementsSerializer.of(type, type.getName(), basis, compares));
+    private static void add(Class<?> type, Basis<BlockingQueue<?>> basis, boolean comparesElements) {
+        ALL.put(type, ElementsSerializer.of(type, type.getName(), basis, comparesElements));
     }
 
     /** Returns the capacity. A consumer may take an element between two reads, so they are repeated until they agree. */

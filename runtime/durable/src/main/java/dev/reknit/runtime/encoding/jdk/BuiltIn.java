@@ -32,7 +32,7 @@ public final class BuiltIn<T> extends Serializer {
     /**
      * Creates the serializer of a value.
      *
-     * @param fields the field descriptions, one per line, such as {@code "=text Ljava/lang/String;"}
+     * @param fields one line per field, in the syntax of {@link Shape}, such as {@code "=text Ljava/lang/String;"}
      */
     static <T> Serializer value(
             Class<?> type,

@@ -35,7 +35,7 @@ public enum BuiltIns {
 
     private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
 
-    /** True for the families that release 965233e2 lacked, since applications have codecs for their classes. */
+    /** Whether an application's codec wins. Release 965233e2 lacked these families, so such codecs exist. */
     private final boolean yieldsToCodec;
 
     private volatile boolean initialized;
@@ -66,7 +66,7 @@ public enum BuiltIns {
                 && (Calendar.class.isAssignableFrom(type) || TimeZone.class.isAssignableFrom(type))) {
             return CALENDARS;
         }
-        if (isCandidate(type)) {
+        if (isJdkOrTrackedClass(type)) {
             for (BuiltIns family : values()) {
                 if (family.find(type) != null) {
                     return family;
@@ -83,7 +83,7 @@ public enum BuiltIns {
         return serializers().get(type.getSuperclass() == EnumSet.class ? EnumSet.class : type);
     }
 
-    private static boolean isCandidate(Class<?> type) {
+    private static boolean isJdkOrTrackedClass(Class<?> type) {
         return (isOfJdk(type.getName()) || type.getPackageName().equals(TrackedArrayList.class.getPackageName()))
                 && !type.isInterface()
                 && type != Object.class;
@@ -119,7 +119,7 @@ public enum BuiltIns {
     }
 
     private static @Nullable Serializer common(Class<?> type) {
-        return isCandidate(type) ? common(jdkName(type)) : null;
+        return isJdkOrTrackedClass(type) ? common(jdkName(type)) : null;
     }
 
     /** Returns the one serializer of a common class, whether it is asked for by its class name or its stored name. */
@@ -169,7 +169,7 @@ public enum BuiltIns {
 
     public Map<Class<?>, Serializer> serializers() {
         if (!initialized) {
-            StackReserve.require();
+            StackReserve.require(); // A stack overflow in its initializer would leave the class unusable.
             initialized = true;
         }
         return switch (this) {

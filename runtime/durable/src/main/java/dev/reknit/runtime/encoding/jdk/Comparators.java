@@ -27,13 +27,13 @@ final class Comparators {
         constant("java.util.Comparator.naturalOrder", Comparator.<Integer>naturalOrder());
         constant("java.util.Comparator.reverseOrder", Collections.reverseOrder());
         constant("java.lang.String.CASE_INSENSITIVE_ORDER", String.CASE_INSENSITIVE_ORDER);
-        ofAnother(
+        addWrapping(
                 "java.util.Collections.reverseOrder",
                 "",
                 (order, to) -> {},
                 from -> from::reverse,
                 Collections.reverseOrder(String.CASE_INSENSITIVE_ORDER));
-        ofAnother(
+        addWrapping(
                 "java.util.Comparator.nullsFirst",
                 "=first Z\n",
                 (order, to) -> to.putBoolean(order.compare(null, "") < 0),
@@ -50,6 +50,7 @@ final class Comparators {
         ALL.put(value.getClass(), BuiltIn.value(value.getClass(), name, "", (any, to) -> {}, from -> value));
     }
 
+    /** Returns the wrapped comparator, or null. For {@code nullsFirst}, only the serialized form reveals it. */
     private static @Nullable Object inner(Comparator<?> order) {
         if (order.getClass() == REVERSED) {
             return order.reversed();
@@ -84,13 +85,14 @@ final class Comparators {
 
         @Override
         public void put(Object object, StateWriter to) {
-            Object core = object;
-            while (core != null && ALL.get(core.getClass()) instanceof Wrapper) {
-                core = inner((Comparator<?>) core);
+            Object innermost = object;
+            while (innermost != null && ALL.get(innermost.getClass()) instanceof Wrapper) {
+                innermost = inner((Comparator<?>) innermost);
             }
-            if (core == null
-                    || !(to.formOf(core.getClass()) instanceof RefusedSerializer)
-                    || !ConstructorValues.putWrapper(object, core, to)) {
+            // If the innermost comparator cannot be saved, first try to save the wrapper by the name of its constant.
+            if (innermost == null
+                    || !(to.formOf(innermost.getClass()) instanceof RefusedSerializer)
+                    || !ConstructorValues.putWrapper(object, innermost, to)) {
                 select(object).put(object, to);
             }
         }
@@ -107,7 +109,7 @@ final class Comparators {
     }
 
     /** Registers a comparator that wraps another. */
-    private static void ofAnother(
+    private static void addWrapping(
             String name,
             String fields,
             java.util.function.BiConsumer<Comparator<@Nullable Object>, StateWriter> write,
@@ -127,12 +129,12 @@ final class Comparators {
                                 to.putReference(inner(order));
                             }
                         },
-                        from -> cast(make.apply(from).apply(other(from))),
+                        from -> cast(make.apply(from).apply(takeWrapped(from))),
                         (made, from) -> {}));
     }
 
     @SuppressWarnings("unchecked") // The stored comparator accepts the elements of its collection.
-    private static @Nullable Comparator<Object> other(StateReader from) {
+    private static @Nullable Comparator<Object> takeWrapped(StateReader from) {
         return (@Nullable Comparator<Object>) from.takeReference();
     }
 

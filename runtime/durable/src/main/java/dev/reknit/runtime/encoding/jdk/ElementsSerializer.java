@@ -19,7 +19,8 @@ public final class ElementsSerializer extends Serializer {
     private static final String SIZE = "=size I";
 
     private final Basis<Collection<?>> basis;
-    private final boolean asks;
+    /** Whether adding an element hashes or compares it. Filling then waits until the elements are loaded. */
+    private final boolean comparesElements;
 
     /**
      * The construction parameters of a collection or map, such as its comparator.
@@ -42,21 +43,23 @@ public final class ElementsSerializer extends Serializer {
         T make(StateReader from, int size);
     }
 
-    ElementsSerializer(Class<?> type, Shape shape, Basis<Collection<?>> basis, boolean asks) {
+    ElementsSerializer(Class<?> type, Shape shape, Basis<Collection<?>> basis, boolean comparesElements) {
         super(type, List.of(shape), new Descriptor(Kind.BUILT_IN, List.of(shape), Contents.ELEMENTS, 0, List.of()));
         this.basis = basis;
-        this.asks = asks;
+        this.comparesElements = comparesElements;
     }
 
-    static <C extends Collection<?>> Serializer of(Class<?> type, String name, Basis<C> basis, boolean asks) {
+    static <C extends Collection<?>> Serializer of(
+            Class<?> type, String name, Basis<C> basis, boolean comparesElements) {
         @SuppressWarnings("unchecked") // A serializer is called only with objects of its class.
         Basis<Collection<?>> any = (Basis<Collection<?>>) (Basis<?>) basis;
-        return new ElementsSerializer(type, any.shape(name), any, asks);
+        return new ElementsSerializer(type, any.shape(name), any, comparesElements);
     }
 
     @Override
     public void writeFields(Object object, int size, StateWriter to) {
         Collection<?> collection = (Collection<?>) object;
+        // For a hash table, the stored size is one that recreates a table of the same length.
         to.putInt(TableLength.expected(collection, size));
         basis.write().accept(collection, to);
     }
@@ -78,25 +81,25 @@ public final class ElementsSerializer extends Serializer {
     }
 
     @Override
-    public void refill(Object there, StateReader from) {
-        TableLength.restore(there, from.peekSize());
-        super.refill(there, from);
+    public void refill(Object existing, StateReader from) {
+        TableLength.restore(existing, from.peekSize());
+        super.refill(existing, from);
     }
 
     @Override
-    public void clear(Object there) {
-        ((Collection<?>) there).clear();
+    public void clear(Object existing) {
+        ((Collection<?>) existing).clear();
     }
 
     @Override
     public int fill(Object made, StateReader from, int index) {
-        if (asks && from.mustWaitForComparator(made)) {
+        if (comparesElements && from.mustWaitForComparator(made)) {
             return index;
         }
         @SuppressWarnings("unchecked")
         Collection<@Nullable Object> collection = (Collection<@Nullable Object>) made;
         int count = index;
-        while (!from.atEnd() && !(asks && from.mustWait())) {
+        while (!from.atEnd() && !(comparesElements && from.mustWait())) {
             add(collection, from.takeElement(made));
             count++;
         }

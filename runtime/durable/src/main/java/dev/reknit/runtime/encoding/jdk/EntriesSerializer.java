@@ -31,6 +31,7 @@ public final class EntriesSerializer extends Serializer {
     @Override
     public void writeFields(Object object, int size, StateWriter to) {
         Map<?, ?> map = (Map<?, ?>) object;
+        // For a hash table, the stored size is one that recreates a table of the same length.
         to.putInt(TableLength.expected(map, size));
         basis.write().accept(map, to);
     }
@@ -55,14 +56,14 @@ public final class EntriesSerializer extends Serializer {
     }
 
     @Override
-    public void refill(Object there, StateReader from) {
-        TableLength.restore(there, from.peekSize());
-        super.refill(there, from);
+    public void refill(Object existing, StateReader from) {
+        TableLength.restore(existing, from.peekSize());
+        super.refill(existing, from);
     }
 
     @Override
-    public void clear(Object there) {
-        ((Map<?, ?>) there).clear();
+    public void clear(Object existing) {
+        ((Map<?, ?>) existing).clear();
     }
 
     @SuppressWarnings("unchecked") // The keys and values are those that the map held when it was saved.
@@ -70,6 +71,7 @@ public final class EntriesSerializer extends Serializer {
         return (Map<@Nullable Object, @Nullable Object>) map;
     }
 
+    /** Stops early if the comparator or a key may not be loaded yet. The loader continues later. */
     @Override
     public int fill(Object made, StateReader from, int index) {
         if (from.mustWaitForComparator(made)) {
@@ -88,7 +90,7 @@ public final class EntriesSerializer extends Serializer {
     public void change(Object made, StateReader from) {
         Map<@Nullable Object, @Nullable Object> map = cast(made);
         while (!from.atEnd()) {
-            if (from.takeBoolean()) {
+            if (from.takeBoolean()) { // True for a put, false for a removal.
                 map.put(from.takeReference(), from.takeMapValue());
             } else {
                 map.remove(from.takeReference());

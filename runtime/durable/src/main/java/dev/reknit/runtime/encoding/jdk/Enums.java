@@ -26,7 +26,7 @@ final class Enums {
             EnumSet.class,
             "java.util.EnumSet",
             new Basis<>(SAMPLE, (set, to) -> to.putReference(sample(set, to)), (from, size) -> set(type(from))),
-            false);
+            /* comparesElements= */ false);
 
     static final Map<Class<?>, Serializer> ALL =
             Map.of(EnumMap.class, MAP, TrackedEnumMap.class, MAP, EnumSet.class, SET);

@@ -35,6 +35,7 @@ final class HolderSerializers {
     private static final String TEXT = "~text Ljava/lang/String;";
 
     static {
+        // Arguments: the class, its stored fields in the syntax of Shape, and how to write, create and load an object.
         add(StringBuilder.class, TEXT, (it, to) -> to.putText(it.toString()), StringBuilder::new, (it, from) -> {
             it.setLength(0);
             it.append(from.takeText());
@@ -90,25 +91,25 @@ final class HolderSerializers {
                 (it, from) -> new RandomPosition(from.takeLong(), from.takeBoolean(), from.takeInt()).set(it));
         ALL.put(TrackedBitSet.class, BitSetSerializer.ONLY);
         ALL.put(BitSet.class, BitSetSerializer.ONLY);
-        HolderSerializers.<Optional<?>>fixed(
+        HolderSerializers.<Optional<?>>addImmutable(
                 Optional.class,
                 "java.util.Optional",
                 "=value Ljava/lang/Object;",
                 (it, to) -> to.putReference(it.orElse(null)),
                 from -> Optional.ofNullable(from.takeReference()));
-        HolderSerializers.<Map.Entry<?, ?>>fixed(
+        HolderSerializers.<Map.Entry<?, ?>>addImmutable(
                 AbstractMap.SimpleImmutableEntry.class,
                 "java.util.AbstractMap.SimpleImmutableEntry",
                 ENTRY,
                 (it, to) -> putEntry(it, to),
                 from -> new AbstractMap.SimpleImmutableEntry<>(from.takeReference(), from.takeReference()));
-        HolderSerializers.<Map.Entry<?, ?>>fixed(
+        HolderSerializers.<Map.Entry<?, ?>>addImmutable(
                 Map.entry(1, 1).getClass(),
                 "java.util.Map.entry",
                 ENTRY,
                 (it, to) -> putEntry(it, to),
                 HolderSerializers::entry);
-        HolderSerializers.<Map<Boolean, ?>>fixed(
+        HolderSerializers.<Map<Boolean, ?>>addImmutable(
                 partition(null, null).getClass(),
                 "java.util.stream.Collectors.partitioningBy",
                 "=forFalse Ljava/lang/Object;\n=forTrue Ljava/lang/Object;",
@@ -156,7 +157,7 @@ final class HolderSerializers {
     }
 
     /** Registers an immutable class, whose instances are complete when they are created. */
-    private static <T> void fixed(
+    private static <T> void addImmutable(
             Class<?> type,
             String name,
             String fields,

@@ -31,6 +31,7 @@ public final class ImmutableCollectionSerializers extends Serializer {
     static final List<Serializer> FORMER = new ArrayList<>();
 
     static {
+        // Arguments: the stored name, a factory, and a sample of each private JDK class that the name stands for.
         elements(
                 "java.util.List.of",
                 ImmutableCollectionSerializers::list,
@@ -48,7 +49,7 @@ public final class ImmutableCollectionSerializers extends Serializer {
         former("unmodifiableList", Contents.ELEMENTS, from -> Collections.unmodifiableList(takeAll(from)));
         former("unmodifiableSet", Contents.ELEMENTS, from -> {
             List<Object> all = takeAll(from);
-            from.finishParts();
+            from.finishParts(); // Loads the keys completely before they are hashed.
             return Collections.unmodifiableSet(new LinkedHashSet<>(all));
         });
         former("unmodifiableMap", Contents.ENTRIES, from -> Collections.unmodifiableMap(takeEntries(from)));
@@ -75,7 +76,7 @@ public final class ImmutableCollectionSerializers extends Serializer {
     private static void sets(String name, Function<List<Object>, Set<Object>> of, Object... samples) {
         Function<StateReader, Object> make = from -> {
             List<Object> all = takeAll(from);
-            from.finishParts();
+            from.finishParts(); // Loads the keys completely before they are hashed.
             Set<Object> set = of.apply(all);
             if (set.size() < all.size()) {
                 from.mergedKeys(name);
@@ -130,9 +131,8 @@ public final class ImmutableCollectionSerializers extends Serializer {
         return all.contains(null) ? all.stream().toList() : List.copyOf(all);
     }
 
-    @SuppressWarnings("NullAway")
-    public // The saved collection contained null only if its class allows that.
-    static List<Object> takeAll(StateReader from) {
+    @SuppressWarnings("NullAway") // The saved collection contained null only if its class allows that.
+    public static List<Object> takeAll(StateReader from) {
         List<Object> all = new ArrayList<>();
         while (!from.atEnd()) {
             all.add(from.takeReference());
@@ -146,7 +146,7 @@ public final class ImmutableCollectionSerializers extends Serializer {
         if (all.size() % 2 != 0) {
             throw from.damaged("a key without a value");
         }
-        from.finishParts();
+        from.finishParts(); // Loads the keys completely before they are hashed.
         Map<Object, Object> map = new LinkedHashMap<>();
         for (int i = 0; i < all.size(); i += 2) {
             map.put(all.get(i), all.get(i + 1));

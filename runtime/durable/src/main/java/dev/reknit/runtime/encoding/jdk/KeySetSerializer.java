@@ -41,7 +41,7 @@ final class KeySetSerializer extends Serializer {
 
     @Override
     public Object make(StateReader from) {
-        boolean own = from.takeBoolean();
+        boolean hasPlainMap = from.takeBoolean();
         Object value = from.takeReference();
         if (this == TRACKED) {
             TrackedKeySet<?> set = new TrackedKeySet<>();
@@ -50,8 +50,8 @@ final class KeySetSerializer extends Serializer {
             }
             return set;
         }
-        // Writes through a key set bypass the undo log of a tracked map, so a set's own map must be a plain one.
-        Object map = own ? from.takeInto(new ConcurrentHashMap<>()) : from.takeReference();
+        // Writes through a key set bypass the undo log of a tracked map, so a plain map must be restored as one.
+        Object map = hasPlainMap ? from.takeInto(new ConcurrentHashMap<>()) : from.takeReference();
         if (!(map instanceof ConcurrentHashMap<?, ?>)) {
             throw from.damaged("a key set whose owner is not a concurrent map");
         }
@@ -64,12 +64,13 @@ final class KeySetSerializer extends Serializer {
     }
 
     @Override
-    public void refill(Object there, StateReader from) {
-        boolean unused = from.takeBoolean();
-        Object alsoUnused = from.takeReference();
-        from.refill(shown(there));
+    public void refill(Object existing, StateReader from) {
+        boolean unusedOwn = from.takeBoolean();
+        Object unusedValue = from.takeReference();
+        from.refill(shown(existing));
     }
 
+    /** Returns the map that backs a set. */
     @Override
     public Object shown(Object view) {
         return view instanceof TrackedKeySet<?> set ? set.map() : ((KeySetView<?, ?>) view).getMap();

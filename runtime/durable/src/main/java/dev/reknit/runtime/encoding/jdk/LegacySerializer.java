@@ -36,8 +36,8 @@ public final class LegacySerializer extends Serializer {
 
     private final Function<StateReader, ?> make;
 
-    private LegacySerializer(Serializer today, Shape shape, Function<StateReader, ?> make) {
-        super(today.type(), List.of(shape), today.descriptor());
+    private LegacySerializer(Serializer current, Shape shape, Function<StateReader, ?> make) {
+        super(current.type(), List.of(shape), current.descriptor());
         this.make = make;
     }
 
@@ -51,17 +51,17 @@ public final class LegacySerializer extends Serializer {
     }
 
     private static void add(Shape shape, Function<StateReader, ?> make) {
-        Serializer today = BuiltIns.named(shape.name());
-        if (today == null) {
+        Serializer current = BuiltIns.named(shape.name());
+        if (current == null) {
             throw new AssertionError(shape.name());
         }
-        ALL.put(shape.name(), new LegacySerializer(today, shape, make));
+        ALL.put(shape.name(), new LegacySerializer(current, shape, make));
     }
 
     /** Returns the legacy serializer that matches a stored descriptor, or null if there is none. */
-    public static @Nullable Serializer of(Descriptor then) {
-        LegacySerializer serializer = ALL.get(then.name());
-        return serializer != null && serializer.shapes().equals(then.levels()) ? serializer : null;
+    public static @Nullable Serializer of(Descriptor stored) {
+        LegacySerializer serializer = ALL.get(stored.name());
+        return serializer != null && serializer.shapes().equals(stored.levels()) ? serializer : null;
     }
 
     @Override

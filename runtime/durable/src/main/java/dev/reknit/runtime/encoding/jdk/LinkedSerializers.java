@@ -43,7 +43,7 @@ final class LinkedSerializers {
                         set.type().returnType(),
                         LinkedHashSet.class.getName(),
                         Basis.<Collection<?>>sized(size -> (Collection<?>) make(set, TableLength.capacity(size))),
-                        true));
+                        /* comparesElements= */ true));
     }
 
     private LinkedSerializers() {}
@@ -87,8 +87,8 @@ final class LinkedSerializers {
         copy.clear();
         copy.put(1, 1);
         copy.put(2, 2);
-        Object asked = copy.get(1);
+        Object accessed = copy.get(1);
         Iterator<Object> keys = copy.keySet().iterator();
-        return asked != null && keys.next().equals(2);
+        return accessed != null && keys.next().equals(2);
     }
 }

@@ -107,17 +107,17 @@ final class MutableCollections {
                                 COMPARATOR,
                                 (queue, to) -> to.putComparator(queue, queue.comparator()),
                                 (from, size) -> new TrackedPriorityQueue<>(Math.max(1, size), comparator(from))),
-                        true);
+                        /* comparesElements= */ true);
             default -> null;
         };
     }
 
     private static Serializer list(String name, Class<?> type, IntFunction<Collection<?>> make) {
-        return ElementsSerializer.of(type, name, Basis.sized(make), false);
+        return ElementsSerializer.of(type, name, Basis.sized(make), /* comparesElements= */ false);
     }
 
     private static Serializer set(String name, Class<?> type, IntFunction<Collection<?>> make) {
-        return ElementsSerializer.of(type, name, Basis.sized(make), true);
+        return ElementsSerializer.of(type, name, Basis.sized(make), /* comparesElements= */ true);
     }
 
     private static Serializer map(String name, Class<?> type, IntFunction<Map<?, ?>> make) {
@@ -139,7 +139,7 @@ final class MutableCollections {
                 COMPARATOR,
                 (set, to) -> to.putComparator(set, set.comparator()),
                 (from, size) -> make.apply(comparator(from)));
-        return ElementsSerializer.of(type, name, basis, true);
+        return ElementsSerializer.of(type, name, basis, /* comparesElements= */ true);
     }
 
     @SuppressWarnings("unchecked") // The comparator was saved with the elements that it compares.

@@ -62,7 +62,7 @@ final class Values {
             case "java.lang.Float" ->
                 new BoxSerializer<>(Float.class, (value, to) -> {
                     to.putTag(Tag.FLOAT);
-                    to.putFloat(Float.intBitsToFloat(Float.floatToIntBits(value)));
+                    to.putFloat(Float.intBitsToFloat(Float.floatToIntBits(value))); // Gives all NaNs the same bits.
                 });
             case "java.lang.Double" ->
                 new BoxSerializer<>(Double.class, (value, to) -> {
@@ -80,19 +80,19 @@ final class Values {
                 value(
                         BigInteger.class,
                         "=bytes Ljava/lang/String;",
-                        (value, to) -> putWhole(value, to),
-                        from -> takeWhole(from));
+                        (value, to) -> putBigInteger(value, to),
+                        from -> takeBigInteger(from));
             case "java.math.BigDecimal" ->
                 value(
                         BigDecimal.class,
                         "=scale I\n=bytes Ljava/lang/String;",
                         (value, to) -> {
                             to.putInt(value.scale());
-                            putWhole(value.unscaledValue(), to);
+                            putBigInteger(value.unscaledValue(), to);
                         },
                         from -> {
                             int scale = from.takeInt();
-                            return new BigDecimal(takeWhole(from), scale);
+                            return new BigDecimal(takeBigInteger(from), scale);
                         });
             case "java.net.URI" -> text(URI.class, name, URI::create);
             case "java.io.File" -> text(File.class, name, File::new);
@@ -172,16 +172,17 @@ final class Values {
         };
     }
 
-    private static <T> T none(Object passedOver, T empty) {
+    /** Returns {@code empty}. The first argument consumes the 0 that is stored for an empty optional. */
+    private static <T> T none(Object skipped, T empty) {
         return empty;
     }
 
     /** Writes the two's-complement bytes as a Latin-1 string, which is much faster than decimal digits. */
-    private static void putWhole(BigInteger value, StateWriter to) {
+    private static void putBigInteger(BigInteger value, StateWriter to) {
         to.putText(new String(value.toByteArray(), StandardCharsets.ISO_8859_1));
     }
 
-    private static BigInteger takeWhole(StateReader from) {
+    private static BigInteger takeBigInteger(StateReader from) {
         return new BigInteger(from.takeText().getBytes(StandardCharsets.ISO_8859_1));
     }
 

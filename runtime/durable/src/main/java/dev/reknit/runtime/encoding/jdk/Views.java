@@ -72,9 +72,9 @@ public final class Views extends Serializer {
         ALL.put(KeySetSerializer.PLAIN.type(), KeySetSerializer.PLAIN);
         ALL.put(KeySetSerializer.TRACKED.type(), KeySetSerializer.TRACKED);
         if (Runtime.version().feature() >= LinkedSerializers.JAVA_WITH_SEQUENCED) {
-            later("unmodifiableSequencedCollection", new ArrayList<>());
-            later("unmodifiableSequencedSet", new LinkedHashSet<>());
-            later("unmodifiableSequencedMap", new LinkedHashMap<>());
+            addSinceJava21("unmodifiableSequencedCollection", new ArrayList<>());
+            addSinceJava21("unmodifiableSequencedSet", new LinkedHashSet<>());
+            addSinceJava21("unmodifiableSequencedMap", new LinkedHashMap<>());
         }
     }
 
@@ -94,23 +94,23 @@ public final class Views extends Serializer {
         Views serializer = new Views(
                 of.apply(samples[0]).getClass(),
                 "java.util.Collections." + name,
-                from -> of.apply(Views.<T>taken(from)));
+                from -> of.apply(Views.<T>takeBacking(from)));
         for (T each : samples) {
             ALL.put(of.apply(each).getClass(), serializer);
         }
     }
 
     @SuppressWarnings("unchecked") // The decoder reports a backing collection of the wrong type.
-    private static <T> T taken(StateReader from) {
-        Object taken = from.takeReference();
-        if (taken == null) {
+    private static <T> T takeBacking(StateReader from) {
+        Object backing = from.takeReference();
+        if (backing == null) {
             throw from.damaged("a view of nothing");
         }
-        return (T) taken;
+        return (T) backing;
     }
 
     /** Registers a view whose factory method does not exist in Java 17. */
-    private static void later(String name, Object sample) {
+    private static void addSinceJava21(String name, Object sample) {
         Method method = Stream.of(Collections.class.getMethods())
                 .filter(each -> each.getName().equals(name))
                 .findFirst()
@@ -138,10 +138,11 @@ public final class Views extends Serializer {
     }
 
     @Override
-    public void refill(Object there, StateReader from) {
-        from.refill(shown(there));
+    public void refill(Object existing, StateReader from) {
+        from.refill(shown(existing));
     }
 
+    /** Returns the backing collection, which is the first field in the serialized form of a view. */
     @Override
     public Object shown(Object view) {
         Object shown = Shown.by(view).get(0);
@@ -151,7 +152,7 @@ public final class Views extends Serializer {
     }
 
     /**
-     * Stands in for the collections of {@code List.of} and the like, which reveal only their serialized form. They never
+     * Stands in for the collections of {@code List.of} and the like, which appear only as a {@code CollSer}. They never
      * change, so an equal collection serves as well. It stays the same object while an object table refers to it.
      */
     private static final class Copies {

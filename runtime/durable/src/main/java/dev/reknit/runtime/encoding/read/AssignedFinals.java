@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Without {@link RecoveredFinals}, assigns the saved values to those final fields of constructed objects that must not
+ * Applies unless a class sets {@code recoverFinals}. Assigns the saved values to those final fields that must not
  * keep the constructor's value:
  *
  * <ul>
- *   <li>fields that, according to the weaver, are initialized from a clock or a random source, such as ids and
+ *   <li><i>generated</i> fields, which the weaver found to be set from a clock or a random source, such as ids and
  *       timestamps;
  *   <li>fields that hold a mutable library object that cannot be filled in place.
  * </ul>
@@ -46,20 +46,21 @@ final class AssignedFinals {
         }
     };
 
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final List<Runnable> afterFinals;
-    private final BitSet replaced = new BitSet(0);
+    private final BitSet replacedSlots = new BitSet(0);
 
     /** The mutable objects in generated fields, whose own final fields may hold the generated value. */
-    private final BitSet generated = new BitSet(0);
+    private final BitSet generatedSlots = new BitSet(0);
 
     /** The immutable objects that stay as they were constructed. Only verification compares them. */
     private final List<Kept> kept = new ArrayList<>(0);
 
     private record Kept(Field field, Object constructed, Object saved) {}
 
-    AssignedFinals(ObjectLoader graph, List<Runnable> afterFinals) {
-        this.graph = graph;
+    /** @param afterFinals receives actions to run once all final fields have been paired with saved objects */
+    AssignedFinals(ObjectLoader loader, List<Runnable> afterFinals) {
+        this.loader = loader;
         this.afterFinals = afterFinals;
     }
 
@@ -68,36 +69,36 @@ final class AssignedFinals {
     }
 
     boolean isReplaced(int slot) {
-        return replaced.get(slot);
+        return replacedSlots.get(slot);
     }
 
     /** Assigns one field of the object in a slot, if necessary. The input is at the saved value. */
-    void assign(Field field, Object there, int holder, Shape.Field stored, StateReader in) {
-        boolean isGenerated = generated.get(holder) || isGenerated(field);
+    void assign(Field field, Object existing, int holderSlot, Shape.Field stored, StateReader in) {
+        boolean isGenerated = generatedSlots.get(holderSlot) || isGenerated(field);
         if (stored.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
             in.at++;
-            assignObject(field, there, isGenerated, in.number());
-        } else if (isGenerated && Serializers.isInline(Instances.get(field, there))) {
+            assignObject(field, existing, isGenerated, in.number());
+        } else if (isGenerated && Serializers.isInline(Instances.get(field, existing))) {
             Object value = in.boxed(stored.letter());
             Instances.set(
                     field,
-                    there,
+                    existing,
                     Conversion.to(Conversion.letter(field.getType().descriptorString()), value, stored));
         }
     }
 
-    private void assignObject(Field field, Object there, boolean isGenerated, long number) {
-        int slot = graph.stored().slot(number);
-        Descriptor saved = graph.stored().typeOf(slot).descriptor;
+    private void assignObject(Field field, Object existing, boolean isGenerated, long number) {
+        int slot = loader.stored().slot(number);
+        Descriptor saved = loader.stored().typeOf(slot).descriptor;
         if (Form.of(saved) == Form.RESOLVED || (isGenerated && saved.isFixed())) {
-            replaced.set(slot);
-            afterFinals.add(() -> Instances.set(field, there, graph.object(number)));
+            replacedSlots.set(slot);
+            afterFinals.add(() -> Instances.set(field, existing, loader.object(number)));
         } else if (isGenerated) {
-            generated.set(slot);
+            generatedSlots.set(slot);
         } else if (saved.isFixed() && saved.kind() != Kind.OBJECT && Verification.isOn()) {
-            Object constructed = Instances.get(field, there);
+            Object constructed = Instances.get(field, existing);
             if (constructed != null && !SaveableSerializer.isSupplied(constructed)) {
-                afterFinals.add(() -> kept.add(new Kept(field, constructed, graph.object(number))));
+                afterFinals.add(() -> kept.add(new Kept(field, constructed, loader.object(number))));
             }
         }
     }

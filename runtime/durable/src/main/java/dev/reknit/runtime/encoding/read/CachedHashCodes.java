@@ -18,17 +18,17 @@ final class CachedHashCodes {
     private static final ClassValue<List<Field>> FIELDS = new ClassCache<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            List<Field> numbers = new ArrayList<>();
+            List<Field> candidates = new ArrayList<>();
             for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
                 OpenPackages.share(each);
                 for (Field field : each.getDeclaredFields()) {
-                    if (isAssignableNumber(field) && FieldsSerializer.isDropped(field, type)) {
+                    if (isMutableInteger(field) && FieldsSerializer.isDropped(field, type)) {
                         field.setAccessible(true);
-                        numbers.add(field);
+                        candidates.add(field);
                     }
                 }
             }
-            return numbers;
+            return candidates;
         }
     };
 
@@ -49,7 +49,7 @@ final class CachedHashCodes {
         return any;
     }
 
-    private static boolean isAssignableNumber(Field field) {
+    private static boolean isMutableInteger(Field field) {
         return (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0
                 && !field.isSynthetic()
                 && (field.getType() == int.class || field.getType() == Integer.class);

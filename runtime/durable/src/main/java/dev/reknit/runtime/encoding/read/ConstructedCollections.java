@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class ConstructedCollections {
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
 
     /** The constructed objects that already represent a saved one. */
@@ -35,9 +35,9 @@ final class ConstructedCollections {
     /** For each constructed collection that gets a copy, the recovered collection to copy from. */
     private final Map<Object, Object> sources = new IdentityHashMap<>(0);
 
-    ConstructedCollections(ObjectLoader graph, Set<Object> filled) {
-        this.graph = graph;
-        this.stored = graph.stored();
+    ConstructedCollections(ObjectLoader loader, Set<Object> filled) {
+        this.loader = loader;
+        this.stored = loader.stored();
         this.filled = filled;
     }
 
@@ -59,17 +59,17 @@ final class ConstructedCollections {
     }
 
     /** Returns the collection behind all views, or the object itself. A set that is backed by a map is no view. */
-    static Object backing(Object there) {
-        if (Serializers.of(there) instanceof Views view) {
-            Object shown = view.shown(there);
-            return (shown instanceof Map<?, ?>) == (there instanceof Map<?, ?>) ? backing(shown) : there;
+    static Object backing(Object existing) {
+        if (Serializers.of(existing) instanceof Views view) {
+            Object shown = view.shown(existing);
+            return (shown instanceof Map<?, ?>) == (existing instanceof Map<?, ?>) ? backing(shown) : existing;
         }
-        return there;
+        return existing;
     }
 
     /** Like {@link #backing(Object)}, for a saved object. */
     int backing(int slot) {
-        if (!(graph.serializer(stored.typeOf(slot)) instanceof Views)) {
+        if (!(loader.serializer(stored.typeOf(slot)) instanceof Views)) {
             return slot;
         }
         List<Long> shown = new ArrayList<>(1);
@@ -80,19 +80,20 @@ final class ConstructedCollections {
     }
 
     private boolean isMap(int slot) {
-        return Map.class.isAssignableFrom(graph.serializer(stored.typeOf(slot)).type());
+        return Map.class.isAssignableFrom(loader.serializer(stored.typeOf(slot)).type());
     }
 
     /** Returns whether a plain collection, or a list of {@code Arrays.asList}, can be filled from a record. */
-    boolean canTake(int slot, Object there, Serializer today) {
-        Serializer then = graph.serializer(stored.typeOf(slot));
-        if (!isPlain(today)) {
-            return then == today && size(slot) == ((List<?>) there).size();
+    boolean canTake(int slot, Object existing, Serializer current) {
+        Serializer savedWith = loader.serializer(stored.typeOf(slot));
+        if (!isPlain(current)) {
+            return savedWith == current && size(slot) == ((List<?>) existing).size();
         }
-        if (!isPlain(then) || then.descriptor().contents() != today.descriptor().contents()) {
+        if (!isPlain(savedWith)
+                || savedWith.descriptor().contents() != current.descriptor().contents()) {
             return false;
         }
-        return !(there instanceof BlockingQueue<?> queue) || size(slot) <= capacity(queue);
+        return !(existing instanceof BlockingQueue<?> queue) || size(slot) <= capacity(queue);
     }
 
     private static long capacity(BlockingQueue<?> queue) {
@@ -103,7 +104,7 @@ final class ConstructedCollections {
     private int size(int slot) {
         ByteInput in = stored.input(slot);
         in.at = stored.slots().starts[slot];
-        stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
+        stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
         int size = count(in);
         for (StoredGraph.Piece each : stored.pieces(slot)) {
             size += each.kind() == DescriptorTable.MORE ? count(stored.input(each)) : 0;
@@ -114,7 +115,7 @@ final class ConstructedCollections {
     private int count(ByteInput in) {
         int count = 0;
         for (; !in.atEnd(); count++) {
-            stored.scan().skip('L', in, null);
+            stored.scan().skip('L', in, /* numbers= */ null);
         }
         return count;
     }
@@ -126,6 +127,7 @@ final class ConstructedCollections {
         }
         Object target = backing(constructed);
         Descriptor saved = Serializers.of(recovered).descriptor();
+        // A version above 0 means a codec or a library's serialized form, which may hold more than the elements.
         boolean hasOnlyContents = saved.kind() != Kind.OBJECT
                 && !(recovered instanceof Record)
                 && (saved.version() == 0 || saved.isFixed());
@@ -136,7 +138,7 @@ final class ConstructedCollections {
                 || filled.contains(Serializers.of(target).shown(target))) {
             return false;
         }
-        graph.outdated(); // No checkpoint has the constructed collection.
+        loader.outdated(); // No checkpoint has the constructed collection.
         Object earlier = sources.putIfAbsent(target, recovered);
         return earlier == null || backing(earlier) == backing(recovered);
     }
@@ -159,7 +161,7 @@ final class ConstructedCollections {
                 isComplete = target.size() == source.size();
             }
             if (!isComplete) {
-                graph.collapsed.add(Serializers.of(each.getKey()).descriptor().name());
+                loader.collapsed.add(Serializers.of(each.getKey()).descriptor().name());
             }
         }
         sources.clear();

@@ -42,7 +42,7 @@ final class ConstructedObjects {
     /** Actions to run once all final fields have been paired with saved objects. */
     private final List<Runnable> afterFinals = new ArrayList<>(0);
 
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
     private final Slots slots;
     private final StateReader reader;
@@ -58,97 +58,102 @@ final class ConstructedObjects {
     /** The static fields whose objects are filled, each with a test for whether its object has changed since. */
     private final Map<Field, BooleanSupplier> statics = new LinkedHashMap<>(0);
 
-    ConstructedObjects(ObjectLoader graph) {
-        this.graph = graph;
-        stored = graph.stored();
+    ConstructedObjects(ObjectLoader loader) {
+        this.loader = loader;
+        stored = loader.stored();
         slots = stored.slots();
-        reader = graph.reader;
-        fixed = new FixedParts(graph, null);
-        assigned = new AssignedFinals(graph, afterFinals);
+        reader = loader.reader;
+        fixed = new FixedParts(loader, /* pairing= */ null);
+        assigned = new AssignedFinals(loader, afterFinals);
     }
 
     /** Selects the rule for final fields that the class of a durable object declares. */
     void begin(Object root) {
         this.root = root;
         Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
-        boolean all = declared != null && declared.recoverFinals();
-        recovered = all ? new RecoveredFinals(graph, fixed, afterFinals) : null;
+        boolean recoverAll = declared != null && declared.recoverFinals();
+        recovered = recoverAll ? new RecoveredFinals(loader, fixed, afterFinals) : null;
     }
 
     /** Binds a number to the object in a final field, and restores the saved state into that object. */
-    void refill(long number, @Nullable Object there) {
+    void refill(long number, @Nullable Object existing) {
         int slot = stored.slot(number);
         StoredClass type = stored.typeOf(slot);
-        if (there == null) {
+        if (existing == null) {
             throw new StateReadException("A final field is null, and the saved state has a " + type.descriptor.name()
                     + " for it. Let the constructor set it" + FinalFields.OR_RECOVER);
         }
-        if (graph.bindsOwner(slot, there)) {
+        if (loader.bindIfDurable(slot, existing)) {
             return;
         }
-        Serializer serializer = graph.formNow(slot, there);
-        if (slots.objects[slot] == there) {
+        Serializer serializer = loader.serializerFor(slot, existing);
+        if (slots.objects[slot] == existing) {
             return;
         }
         FinalFields.checkStillWoven(serializer, type.descriptor);
-        watchIfStatic(number, there);
+        watchIfStatic(number, existing);
         if (Form.of(serializer.descriptor()) == Form.IMMUTABLE && type.descriptor.isFixed()) {
-            if (fixed.leadsToChange(number)) {
-                fixed.refill(slot, there);
+            if (fixed.reachesMutable(number)) {
+                fixed.refill(slot, existing);
             }
             return;
         }
         if (!serializer.fillsLater()) {
-            refillFixed(slot, there, serializer);
+            refillImmutable(slot, existing, serializer);
             return;
         }
-        Serializer saved = graph.serializer(type);
+        Serializer saved = loader.serializer(type);
         if (saved instanceof LegacySerializer) {
             return; // The earlier version stored this type as immutable, so there is nothing to restore.
         }
         FinalFields.check(
-                there,
+                existing,
                 slots.objects[slot],
                 type.descriptor,
                 saved instanceof SaveableSerializer ? saved : null,
                 serializer);
-        if (!FinalFields.isSameKind(graph, slot, there, serializer)) {
-            graph.outdated(); // Later changes must not build on the record of another kind of collection.
+        if (!FinalFields.isSameKind(loader, slot, existing, serializer)) {
+            loader.outdated(); // Later changes must not build on the record of another kind of collection.
         }
-        graph.bindGiven(slot, there);
-        if (graph.reuse != null && graph.reuse.takeConstructed(slot, there)) {
-            assignFinals(slot, there, serializer);
+        loader.bindConstructed(slot, existing);
+        if (loader.reuse != null && loader.reuse.takeConstructed(slot, existing)) {
+            assignFinals(slot, existing, serializer);
             return;
         }
-        serializer.clear(there);
-        StateReader.Place place = graph.enter(slot, slot);
+        serializer.clear(existing);
+        StateReader.Place place = loader.enter(slot, slot);
         reader.begin(type);
-        assignFinals(slot, there, serializer);
-        serializer.refill(there, reader);
-        graph.loadLater(slot, place);
+        assignFinals(slot, existing, serializer);
+        serializer.refill(existing, reader);
+        loader.loadLater(slot, place);
+        // An immutable JDK holder, such as an Optional, may hold a mutable object.
         if (serializer instanceof BuiltIn && type.descriptor.isFixed()) {
-            fixed.refill(slot, there);
+            fixed.refill(slot, existing);
         }
     }
 
-    /** Copies an object that a static field holds before it is filled. */
-    private void watchIfStatic(long number, Object there) {
-        Field field = root == null || there == root || SaveableSerializer.isOwner(there)
+    /** If a static field holds the object, takes a copy, so that {@link #overwrittenStatics} can detect a change. */
+    private void watchIfStatic(long number, Object existing) {
+        Field field = root == null || existing == root || SaveableSerializer.isOwner(existing)
                 ? null
-                : StaticFields.holding(there, root);
-        if (field != null && !statics.containsKey(field) && fixed.leadsToChange(number)) {
-            statics.put(field, Verification.watch(there));
+                : StaticFields.holding(existing, root);
+        if (field != null && !statics.containsKey(field) && fixed.reachesMutable(number)) {
+            statics.put(field, Verification.watch(existing));
         }
     }
 
-    private void assignFinals(int slot, Object there, Serializer serializer) {
+    private void assignFinals(int slot, Object existing, Serializer serializer) {
         StoredClass type = stored.typeOf(slot);
-        RecoveredFinals all = recovered;
-        if (all != null) {
-            all.filled(there);
+        RecoveredFinals recoverAll = recovered;
+        if (recoverAll != null) {
+            recoverAll.filled(existing);
             if (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer) {
                 FinalFields.forEach(
-                        serializer, type, reader, graph, (field, saved, in) -> all.assign(field, there, saved, in));
+                        serializer,
+                        type,
+                        reader,
+                        loader,
+                        (field, saved, in) -> recoverAll.assign(field, existing, saved, in));
             }
         } else if (serializer instanceof SaveableSerializer
                 || (serializer instanceof FieldsSerializer && !LibraryTypes.isKnown(serializer.type()))) {
@@ -156,53 +161,53 @@ final class ConstructedObjects {
                     serializer,
                     type,
                     reader,
-                    graph,
-                    (field, saved, in) -> assigned.assign(field, there, slot, saved, in));
-            differing.addAll(FinalFields.differing(there, type, reader, graph));
+                    loader,
+                    (field, saved, in) -> assigned.assign(field, existing, slot, saved, in));
+            differing.addAll(FinalFields.differing(existing, type, reader, loader));
         }
     }
 
     /** Keeps an immutable object as the constructor created it, but restores the mutable objects that it holds. */
-    private void refillFixed(int slot, Object there, Serializer today) {
+    private void refillImmutable(int slot, Object existing, Serializer current) {
         StoredClass type = stored.typeOf(slot);
         String name = type.descriptor.name();
-        boolean isOther = !name.equals(today.descriptor().name());
+        boolean isOtherClass = !name.equals(current.descriptor().name());
         if (name.equals(Descriptor.AS_LIST)) {
-            if (!isOther && slots.objects[slot] == null) {
-                slots.objects[slot] = there;
+            if (!isOtherClass && slots.objects[slot] == null) {
+                slots.objects[slot] = existing;
                 if (recovered != null) {
-                    recovered.filled(there);
+                    recovered.filled(existing);
                 }
-                afterFinals.add(() -> replaceElements(slot, there));
-            } else if (isOther) {
+                afterFinals.add(() -> replaceElements(slot, existing));
+            } else if (isOtherClass) {
                 skip(name);
             }
-        } else if (there instanceof Record && type.descriptor.kind() == Kind.OBJECT && !type.descriptor.isFixed()) {
+        } else if (existing instanceof Record && type.descriptor.kind() == Kind.OBJECT && !type.descriptor.isFixed()) {
             throw new StateReadException("A final field leads to a record, and the saved state has a mutable " + name
                     + " for it. Make the field not final" + FinalFields.OR_RECOVER);
-        } else if (type.descriptor.isFixed() && fixed.leadsToChange(slots.number(slot))) {
-            boolean isAlike = today instanceof ImmutableCollectionSerializers
-                    ? today.descriptor().contents() == type.descriptor.contents()
-                    : today == ResolvedClass.of(type).serializer(graph.types());
+        } else if (type.descriptor.isFixed() && fixed.reachesMutable(slots.number(slot))) {
+            boolean isAlike = current instanceof ImmutableCollectionSerializers
+                    ? current.descriptor().contents() == type.descriptor.contents()
+                    : current == ResolvedClass.of(type).serializer(loader.types());
             if (isAlike) {
-                fixed.refill(slot, there);
+                fixed.refill(slot, existing);
             } else {
                 skip(name);
             }
-        } else if (!type.descriptor.isFixed() && isOther) {
+        } else if (!type.descriptor.isFixed() && isOtherClass) {
             skip(name);
         }
     }
 
     private void skip(String savedClass) {
         skipped.add(savedClass);
-        graph.outdated(); // The constructed object is in no checkpoint, so later changes cannot build on one.
+        loader.outdated(); // The constructed object is in no checkpoint, so later changes cannot build on one.
     }
 
     @SuppressWarnings("unchecked") // The elements were saved from the list in this field.
-    private void replaceElements(int slot, Object there) {
-        List<Object> list = (List<Object>) there;
-        StateReader.Place place = graph.enter(slot, -1);
+    private void replaceElements(int slot, Object existing) {
+        List<Object> list = (List<Object>) existing;
+        StateReader.Place place = loader.enter(slot, /* constructing= */ -1);
         reader.begin(StoredClass.NONE);
         List<Object> saved = ImmutableCollectionSerializers.takeAll(reader);
         reader.goBack(place);
@@ -210,12 +215,12 @@ final class ConstructedObjects {
             Collections.copy(list, saved);
         } else {
             differing.add("a list of Arrays.asList");
-            graph.outdated(); // The current elements are not in any checkpoint.
+            loader.outdated(); // The current elements are not in any checkpoint.
         }
     }
 
-    boolean isReplaced(int slot, @Nullable Object there) {
-        return recovered != null ? recovered.isReplaced(slot, there) : assigned.isReplaced(slot);
+    boolean isReplaced(int slot, @Nullable Object existing) {
+        return recovered != null ? recovered.isReplaced(slot, existing) : assigned.isReplaced(slot);
     }
 
     /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */

@@ -29,42 +29,42 @@ import org.jspecify.annotations.Nullable;
  * not compared. Used once.
  */
 final class ConstructionParameters {
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
     private final BitSet visited = new BitSet(0);
 
-    private ConstructionParameters(ObjectLoader graph) {
-        this.graph = graph;
-        this.stored = graph.stored();
+    private ConstructionParameters(ObjectLoader loader) {
+        this.loader = loader;
+        this.stored = loader.stored();
     }
 
-    /** Returns whether a constructed collection of the saved class has the saved parameters. */
-    static boolean areSaved(ObjectLoader graph, int slot, Object there, Serializer today) {
+    /** Returns false only if a constructed collection is of the saved class, but has other parameters. */
+    static boolean areSaved(ObjectLoader loader, int slot, Object existing, Serializer current) {
         // The length of a bit set follows its contents. An enum collection stores a sample of its keys, whose type the
         // field declares.
-        return there instanceof BitSet
-                || there instanceof EnumMap<?, ?>
-                || there instanceof EnumSet<?>
-                || !today.descriptor().equals(graph.stored().typeOf(slot).descriptor)
-                || new ConstructionParameters(graph).hasSavedFields(slot, there, today);
+        return existing instanceof BitSet
+                || existing instanceof EnumMap<?, ?>
+                || existing instanceof EnumSet<?>
+                || !current.descriptor().equals(loader.stored().typeOf(slot).descriptor)
+                || new ConstructionParameters(loader).fieldsMatchSaved(slot, existing, current);
     }
 
-    private boolean hasSavedFields(int slot, Object there, Serializer today) {
-        boolean isCollection = today.descriptor().contents() != Contents.NONE;
+    private boolean fieldsMatchSaved(int slot, Object existing, Serializer current) {
+        boolean isCollection = current.descriptor().contents() != Contents.NONE;
         Fields fields = new Fields();
         if (isCollection) {
-            today.writeFields(there, 0, fields);
+            current.writeFields(existing, /* size= */ 0, fields);
         } else {
-            today.write(there, fields);
+            current.write(existing, fields);
         }
         Iterator<@Nullable Object> references = fields.values.iterator();
-        ByteInput now = new ByteInput(fields.bytes(), 0, fields.length());
-        ByteInput then = stored.input(slot);
-        then.at = stored.slots().starts[slot];
-        for (Shape.Field each : today.descriptor().fields()) {
+        ByteInput liveBytes = new ByteInput(fields.bytes(), 0, fields.length());
+        ByteInput savedBytes = stored.input(slot);
+        savedBytes.at = stored.slots().starts[slot];
+        for (Shape.Field each : current.descriptor().fields()) {
             boolean isSame = each.letter() == 'L'
-                    ? references.hasNext() && isSaved(references.next(), next('L', then))
-                    : Arrays.equals(bytes(next(each.letter(), now)), bytes(next(each.letter(), then)));
+                    ? references.hasNext() && matchesSaved(references.next(), next('L', savedBytes))
+                    : Arrays.equals(bytes(next(each.letter(), liveBytes)), bytes(next(each.letter(), savedBytes)));
             if (!isSame && !(isCollection && each.name().equals("size"))) {
                 return false;
             }
@@ -73,11 +73,11 @@ final class ConstructionParameters {
     }
 
     /** Returns whether a comparator, or a part of one, is the saved one. */
-    private boolean isSaved(@Nullable Object value, ByteInput saved) {
+    private boolean matchesSaved(@Nullable Object value, ByteInput saved) {
         ByteInput in = new ByteInput(saved.bytes, saved.at, saved.end);
         byte tag = in.one();
         if (tag == Tag.OBJECT) {
-            return value != null && isSaved(value, stored.slot(in.number()));
+            return value != null && matchesSaved(value, stored.slot(in.number()));
         }
         if (tag == Tag.VALUE && stored.stored(in.count()).descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
             return value != null; // Only the name of a lambda is saved.
@@ -88,31 +88,31 @@ final class ConstructionParameters {
         if (value.getClass().isAnnotationPresent(Checkpointed.class)) {
             return true; // Reading the name would construct that durable object.
         }
-        StateReader reader = new StateReader(graph);
-        reader.enter(saved.bytes, saved.at, saved.end, -1);
+        StateReader reader = new StateReader(loader);
+        reader.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
         try {
             return value.equals(reader.boxed('L'));
         } catch (StateReadException gone) {
-            return true; // The saved constant no longer exists, so the constructed one succeeds it.
+            return true; // The saved constant no longer exists, so the constructed one replaces it.
         }
     }
 
-    private boolean isSaved(Object value, int slot) {
+    private boolean matchesSaved(Object value, int slot) {
         Object bound = stored.slots().objects[slot];
         if (bound != null || visited.get(slot)) {
             return bound == null || bound == value;
         }
         visited.set(slot);
         Descriptor saved = stored.typeOf(slot).descriptor;
-        Serializer today = Serializers.of(value);
-        return saved.equals(today.descriptor())
-                && (saved.contents() != Contents.NONE || hasSavedFields(slot, value, today));
+        Serializer current = Serializers.of(value);
+        return saved.equals(current.descriptor())
+                && (saved.contents() != Contents.NONE || fieldsMatchSaved(slot, value, current));
     }
 
     /** Advances over a value, and returns an input that has only that value. */
     private ByteInput next(char letter, ByteInput in) {
         int start = in.at;
-        stored.scan().skip(letter, in, null);
+        stored.scan().skip(letter, in, /* numbers= */ null);
         return new ByteInput(in.bytes, start, in.at);
     }
 

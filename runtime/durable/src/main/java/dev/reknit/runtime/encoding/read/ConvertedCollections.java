@@ -39,22 +39,22 @@ final class ConvertedCollections {
     private static final Set<String> SETS =
             Set.of("Ljava/util/Set;", "Ljava/util/HashSet;", "Ljava/util/LinkedHashSet;");
 
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
     private final Map<Integer, Converted> bySlot = new HashMap<>();
 
-    /** Whether a set is being created for a list. The check must not assume that a constructor sets its comparator. */
+    /** True while a saved set is created to be copied. A {@link ReadRehearsal} then substitutes no comparator. */
     boolean isCreatingSet;
 
     /** @param copy updates the value after its slot has been filled */
     private record Converted(String field, Collection<?> value, Runnable copy) {}
 
-    ConvertedCollections(ObjectLoader graph) {
-        this.graph = graph;
-        this.stored = graph.stored();
+    ConvertedCollections(ObjectLoader loader) {
+        this.loader = loader;
+        this.stored = loader.stored();
     }
 
-    /** As {@link ObjectLoader#retyped}. */
+    /** Reads the value of a field whose type is now {@code descriptor}, and converts it if it is a list or set. */
     @Nullable
     Object take(StateReader in, String field, String descriptor) {
         boolean toSet = SETS.contains(descriptor);
@@ -71,7 +71,7 @@ final class ConvertedCollections {
                 : value;
     }
 
-    /** Returns null if a saved object needs no conversion, or has none. */
+    /** Returns null if a saved object needs no conversion, or cannot be converted. */
     private @Nullable Collection<?> convert(long number, String field, boolean toSet) {
         int slot = stored.slot(number);
         Converted known = bySlot.get(slot);
@@ -81,14 +81,14 @@ final class ConvertedCollections {
         if (stored.slots().classes[slot] == 0 || !isOfJdk(stored.typeOf(slot).descriptor)) {
             return null;
         }
-        Serializer saved = graph.serializer(stored.typeOf(slot));
+        Serializer saved = loader.serializer(stored.typeOf(slot));
         if (!(toSet ? List.class : Set.class).isAssignableFrom(saved.type())) {
             return null;
         }
-        List<Long> parts = new ArrayList<>();
-        stored.scan().made(stored.typeOf(slot), stored.atFields(slot), parts::add);
-        if (isImmutable(saved) && (!toSet || parts.isEmpty())) {
-            return copyOfImmutable((Collection<?>) graph.referred(number), field, toSet);
+        List<Long> neededToCreate = new ArrayList<>();
+        stored.scan().made(stored.typeOf(slot), stored.atFields(slot), neededToCreate::add);
+        if (isImmutable(saved) && (!toSet || neededToCreate.isEmpty())) {
+            return copyOfImmutable((Collection<?>) loader.referred(number), field, toSet);
         }
         if (stored.slots().objects[slot] != null) {
             return null; // Another holder already has the saved collection.
@@ -97,7 +97,9 @@ final class ConvertedCollections {
         if (saved.descriptor().contents() != Contents.NONE) {
             value = toSet ? set(number, saved) : list(number, slot, field);
         } else {
-            value = parts.isEmpty() ? null : view(number, parts.get(parts.size() - 1), field, toSet);
+            value = neededToCreate.isEmpty()
+                    ? null
+                    : view(number, neededToCreate.get(neededToCreate.size() - 1), field, toSet);
         }
         if (value != null) {
             bySlot.putIfAbsent(slot, new Converted(field, value, () -> {}));
@@ -129,7 +131,7 @@ final class ConvertedCollections {
 
     private Set<?> set(long number, Serializer saved) {
         Set<?> set = isConcurrent(saved) ? new TrackedCopyOnWriteArraySet<>() : linkedSet();
-        graph.refill(number, set);
+        loader.refill(number, set);
         return isImmutable(saved)
                 ? Collections.unmodifiableSet(set)
                 : Vector.class.isAssignableFrom(saved.type()) ? Collections.synchronizedSet(set) : set;
@@ -140,11 +142,11 @@ final class ConvertedCollections {
         Collection<?> saved;
         isCreatingSet = true;
         try {
-            saved = (Collection<?>) graph.object(number);
+            saved = (Collection<?>) loader.object(number);
         } finally {
             isCreatingSet = false;
         }
-        List<Object> list = isConcurrent(graph.serializer(stored.typeOf(contents)))
+        List<Object> list = isConcurrent(loader.serializer(stored.typeOf(contents)))
                 ? new TrackedCopyOnWriteArrayList<>()
                 : new TrackedArrayList<>();
         bySlot.put(contents, new Converted(field, list, () -> {
@@ -155,6 +157,7 @@ final class ConvertedCollections {
         return list;
     }
 
+    /** Converts the collection behind a view, and wraps it again. A set that is backed by a map becomes a list. */
     private @Nullable Collection<?> view(long number, long backing, String field, boolean toSet) {
         int slot = stored.slot(number);
         int contents = stored.slot(backing);

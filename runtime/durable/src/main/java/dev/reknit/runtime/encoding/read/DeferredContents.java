@@ -29,27 +29,27 @@ import java.util.function.IntPredicate;
 final class DeferredContents {
     private static final int MAX_PASSES = 10;
 
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
     private final Map<Integer, Waiting> waiting = new HashMap<>();
     private final Deque<Waiting> order = new ArrayDeque<>();
-    private final Deque<Waiting> passedOver = new ArrayDeque<>();
+    private final Deque<Waiting> postponed = new ArrayDeque<>();
     private final BitSet seen = new BitSet();
 
-    /** The collections that were filled late since the last {@link #settle}. */
+    /** The collections that were filled late since the last {@link #refillDefective}. */
     private final BitSet filled = new BitSet();
 
     /** The collections that lack entries. */
     private final BitSet lacking = new BitSet();
 
-    private boolean now;
+    private boolean filling;
 
-    DeferredContents(ObjectLoader graph, StoredGraph stored) {
-        this.graph = graph;
+    DeferredContents(ObjectLoader loader, StoredGraph stored) {
+        this.loader = loader;
         this.stored = stored;
     }
 
-    /** The position at which filling an object was suspended. */
+    /** Where filling was suspended: the chunk (-1 for the first record), the offset, and the elements added so far. */
     private record Waiting(int slot, int piece, int at, int count) {}
 
     void add(int slot, int piece, int at, int count) {
@@ -61,29 +61,29 @@ final class DeferredContents {
     void clear() {
         waiting.clear();
         order.clear();
-        passedOver.clear();
+        postponed.clear();
         seen.clear();
         filled.clear();
         lacking.clear();
-        now = false;
+        filling = false;
     }
 
     /** Returns whether a deferred collection is being filled, so that its keys are complete. */
-    boolean isNow() {
-        return now;
+    boolean isFilling() {
+        return filling;
     }
 
     /** Sets whether a deferred collection is being filled, and returns the previous setting. */
-    boolean now(boolean is) {
-        boolean before = now;
-        now = is;
+    boolean setFilling(boolean value) {
+        boolean before = filling;
+        filling = value;
         return before;
     }
 
     /** Fills all deferred collections. */
     void fillAll() {
-        while (!order.isEmpty() || !passedOver.isEmpty()) {
-            fillIfWaiting((order.isEmpty() ? passedOver : order).removeFirst().slot, any -> false);
+        while (!order.isEmpty() || !postponed.isEmpty()) {
+            fillIfWaiting((order.isEmpty() ? postponed : order).removeFirst().slot, any -> false);
         }
     }
 
@@ -92,7 +92,7 @@ final class DeferredContents {
         while (!order.isEmpty()) {
             Waiting next = order.removeFirst();
             if (waiting.containsKey(next.slot) && later.test(next.slot)) {
-                passedOver.add(next);
+                postponed.add(next);
             } else {
                 fillIfWaiting(next.slot, later);
             }
@@ -143,23 +143,23 @@ final class DeferredContents {
 
     private Begun begin(Waiting next) {
         waiting.remove(next.slot);
-        List<Integer> open = new ArrayList<>();
-        keysOf(next, open);
-        for (int each : open) {
-            graph.object(stored.slots().number(each));
+        List<Integer> toVisit = new ArrayList<>();
+        keysOf(next, toVisit);
+        for (int each : toVisit) {
+            loader.object(stored.slots().number(each));
         }
-        graph.drain();
-        return new Begun(next, open);
+        loader.drain();
+        return new Begun(next, toVisit);
     }
 
     private void end(Waiting next) {
         filled.set(next.slot);
-        boolean before = now(true);
-        if (!graph.tryToFill(next.slot, next.piece, next.at, next.count)) {
+        boolean before = setFilling(true);
+        if (!loader.tryToFill(next.slot, next.piece, next.at, next.count)) {
             lacking.set(next.slot);
         }
-        now = before;
-        graph.drain();
+        filling = before;
+        loader.drain();
     }
 
     /** Notes that a map or set has treated two keys as equal. */
@@ -173,30 +173,31 @@ final class DeferredContents {
      * @param constructed the slots of the objects that their own constructors have created
      * @param broken receives the names of the maps and sets that still lack entries, or cannot find them
      */
-    void settle(BitSet constructed, Consumer<String> broken) {
+    void refillDefective(BitSet constructed, Consumer<String> broken) {
         if (filled.isEmpty() && lacking.isEmpty()) {
             return;
         }
         filled.or(lacking);
         int[] all = filled.stream().toArray();
-        int[] wrong = forgetHashes(constructed) ? all : wrong(all);
+        int[] defective = clearCachedHashes(constructed) ? all : defective(all);
+        // Refilling one collection can change the hashes of another's keys, so repeat while that makes progress.
         for (int pass = 0, before = Integer.MAX_VALUE;
-                wrong.length > 0 && wrong.length < before && pass < MAX_PASSES;
+                defective.length > 0 && defective.length < before && pass < MAX_PASSES;
                 pass++) {
-            before = pass == 0 ? Integer.MAX_VALUE : wrong.length;
-            Arrays.stream(wrong).forEach(each -> fillAgain(each, false));
-            wrong = wrong(all);
+            before = pass == 0 ? Integer.MAX_VALUE : defective.length;
+            Arrays.stream(defective).forEach(each -> fillAgain(each, /* isLast= */ false));
+            defective = defective(all);
         }
         for (int each : all) {
             // A queue's order cannot be tested, so refill it. A comparator that still throws is now reported.
             if (lacking.get(each) || stored.slots().objects[each] instanceof Queue) {
-                fillAgain(each, true);
+                fillAgain(each, /* isLast= */ true);
             }
         }
-        if (graph.conversions != null) {
-            Arrays.stream(wrong).forEach(graph.conversions::lostElements);
+        if (loader.conversions != null) {
+            Arrays.stream(defective).forEach(loader.conversions::lostElements);
         }
-        Arrays.stream(wrong)
+        Arrays.stream(defective)
                 .forEach(each -> broken.accept(stored.typeOf(each).descriptor.name()));
         filled.clear();
         lacking.clear();
@@ -205,18 +206,18 @@ final class DeferredContents {
     /**
      * Clears the hash codes that objects may have cached while they were incomplete. Returns whether there were any.
      */
-    private boolean forgetHashes(BitSet constructed) {
+    private boolean clearCachedHashes(BitSet constructed) {
         boolean any = false;
         for (int slot = 0; slot < stored.slots().count(); slot++) {
             Object made = stored.slots().objects[slot];
-            if (made != null && Settling.concerns(made) && !constructed.get(slot) && graph.isNew(slot)) {
+            if (made != null && Settling.concerns(made) && !constructed.get(slot) && loader.isNew(slot)) {
                 any |= CachedHashCodes.clear(made);
             }
         }
         return any;
     }
 
-    private int[] wrong(int[] slots) {
+    private int[] defective(int[] slots) {
         return Arrays.stream(slots)
                 .filter(each -> lacking.get(each) || !findsItsKeys(each))
                 .toArray();
@@ -230,15 +231,15 @@ final class DeferredContents {
 
     private void fillAgain(int slot, boolean isLast) {
         lacking.clear(slot);
-        int at = graph.empty(slot);
-        boolean before = now(true);
+        int at = loader.empty(slot);
+        boolean before = setFilling(true);
         if (isLast) {
-            graph.fill(slot, -1, at, 0);
-        } else if (!graph.tryToFill(slot, -1, at, 0)) {
+            loader.fill(slot, -1, at, 0);
+        } else if (!loader.tryToFill(slot, -1, at, 0)) {
             lacking.set(slot);
         }
-        now = before;
-        graph.drain();
+        filling = before;
+        loader.drain();
         fillAll();
     }
 

@@ -17,7 +17,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the objects of a stored graph that use their parts during construction, and so cannot be
+ * Finds the <i>eager</i> objects of a stored graph, which use their parts during construction, and so cannot be
  * {@linkplain DeferredContents filled later}: a {@code Set.of} or {@code Map.of} whose keys are objects, and a record
  * whose constructor copies or checks its components. Not thread-safe.
  */
@@ -33,15 +33,14 @@ final class EagerObjects {
     /** The record classes that are known so far to be eager. */
     private final Set<StoredClass> records = new HashSet<>();
 
-    private final BitSet all = new BitSet();
+    private final BitSet eagerSlots = new BitSet();
 
-    /**
-     * The slots that have been examined. The next field holds the examined slots whose instantiation requires an eager
-     * object.
-     */
-    private final BitSet known = new BitSet();
+    /** The slots for which {@link #needingEager} has been computed. */
+    private final BitSet examined = new BitSet();
 
-    private final BitSet leading = new BitSet();
+    /** The slots whose objects are eager, or cannot be instantiated without an eager object. */
+    private final BitSet needingEager = new BitSet();
+
     private boolean searched;
 
     EagerObjects(StoredGraph stored) {
@@ -52,9 +51,9 @@ final class EagerObjects {
     void clear() {
         if (searched) {
             searched = false;
-            all.clear();
-            known.clear();
-            leading.clear();
+            eagerSlots.clear();
+            examined.clear();
+            needingEager.clear();
         }
     }
 
@@ -64,6 +63,7 @@ final class EagerObjects {
         clear();
     }
 
+    /** Returns whether the graph has an eager object. The first call searches for all of them. */
     boolean isAny() {
         if (!searched) {
             searched = true;
@@ -75,19 +75,19 @@ final class EagerObjects {
                 }
             }
             for (int slot = 0; !types.isEmpty() && slot < stored.slots().count(); slot++) {
-                boolean isThere = stored.slots().classes[slot] != 0;
-                if (isThere
+                boolean hasRecord = stored.slots().classes[slot] != 0;
+                if (hasRecord
                         && types.contains(stored.typeOf(slot))
                         && !parts(slot).isEmpty()) {
-                    all.set(slot);
+                    eagerSlots.set(slot);
                 }
             }
         }
-        return !all.isEmpty();
+        return !eagerSlots.isEmpty();
     }
 
     boolean has(int slot) {
-        return isAny() && all.get(slot);
+        return isAny() && eagerSlots.get(slot);
     }
 
     /** Returns the slots of an eager object's keys or components. */
@@ -97,13 +97,13 @@ final class EagerObjects {
         ByteInput in = stored.input(slot);
         in.at = stored.slots().starts[slot];
         stored.scan().fields(type, in, each -> parts.add(stored.slot(each)));
-        stored.scan().keys(type, false, in, each -> parts.add(stored.slot(each)));
+        stored.scan().keys(type, /* changes= */ false, in, each -> parts.add(stored.slot(each)));
         return parts;
     }
 
     /** Returns whether filling an object's fields and contents requires instantiating an eager object. */
     boolean isNeededBy(int slot) {
-        return isAny() && refersTo(slot, this::isMadeWith);
+        return isAny() && refersTo(slot, this::needsEagerToCreate);
     }
 
     /** Returns whether filling an object requires one of the objects that are currently being instantiated. */
@@ -112,7 +112,7 @@ final class EagerObjects {
         return refersTo(slot, start -> {
             boolean[] found = {false};
             IntPredicate todo = each -> stored.slots().objects[each] == null && !found[0] && !seen.contains(each);
-            if (isMadeWith(start)) {
+            if (needsEagerToCreate(start)) {
                 FinalFields.deepestFirst(stored, start, todo, each -> found[0] |= seen.add(each) && underWay.get(each));
             }
             return found[0];
@@ -126,25 +126,25 @@ final class EagerObjects {
     }
 
     /** Returns whether an object is not yet instantiated, and instantiating it requires an eager object. */
-    boolean isMadeWith(int slot) {
+    boolean needsEagerToCreate(int slot) {
         if (stored.slots().objects[slot] != null || !isAny()) {
             return false;
         }
-        if (!known.get(slot)) {
+        if (!examined.get(slot)) {
             FinalFields.deepestFirst(
-                    stored, slot, each -> !known.get(each) && stored.slots().objects[each] == null, this::examine);
+                    stored, slot, each -> !examined.get(each) && stored.slots().objects[each] == null, this::examine);
         }
-        return leading.get(slot);
+        return needingEager.get(slot);
     }
 
     private void examine(int slot) {
-        known.set(slot);
-        if (all.get(slot)) {
-            leading.set(slot);
+        examined.set(slot);
+        if (eagerSlots.get(slot)) {
+            needingEager.set(slot);
         }
         stored.scan().made(stored.typeOf(slot), stored.input(slot), each -> {
-            if (leading.get(stored.slot(each))) {
-                leading.set(slot);
+            if (needingEager.get(stored.slot(each))) {
+                needingEager.set(slot);
             }
         });
     }
@@ -155,13 +155,13 @@ final class EagerObjects {
      */
     void forEachBroken(BitSet constructed, Consumer<String> to) {
         @Nullable Object[] objects = stored.slots().objects;
-        for (int slot = all.nextSetBit(0); slot >= 0; slot = all.nextSetBit(slot + 1)) {
+        for (int slot = eagerSlots.nextSetBit(0); slot >= 0; slot = eagerSlots.nextSetBit(slot + 1)) {
             Object made =
                     constructed.get(slot) || Form.of(stored.typeOf(slot).descriptor) != null ? null : objects[slot];
-            if ((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Collection<?> has
+            if ((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Collection<?> actual
                     && !(made instanceof Record)) {
                 List<Integer> keys = parts(slot);
-                if (has.size() < keys.size() || !keys.stream().allMatch(each -> has.contains(objects[each]))) {
+                if (actual.size() < keys.size() || !keys.stream().allMatch(each -> actual.contains(objects[each]))) {
                     to.accept(stored.typeOf(slot).descriptor.name());
                 }
             }

@@ -99,9 +99,13 @@ final class FinalFields {
         }
     }
 
-    /** Searches the references that instantiation needs; {@code asDeclared} omits fields that are no longer final. */
-    static boolean isInCycle(ObjectLoader graph, int slot, boolean asDeclared) {
-        StoredGraph stored = graph.stored();
+    /**
+     * Returns whether instantiating an object needs that object itself.
+     *
+     * @param asDeclared whether to ignore the fields that were saved as final, but no longer are
+     */
+    static boolean isInCycle(ObjectLoader loader, int slot, boolean asDeclared) {
+        StoredGraph stored = loader.stored();
         BitSet seen = new BitSet();
         Deque<Integer> ahead = new ArrayDeque<>(List.of(slot));
         for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
@@ -113,12 +117,12 @@ final class FinalFields {
                 }
             };
             StoredClass type = stored.typeOf(next);
-            if (asDeclared && ResolvedClass.of(type).serializer(graph.types()) instanceof SaveableSerializer woven) {
+            if (asDeclared && ResolvedClass.of(type).serializer(loader.types()) instanceof SaveableSerializer woven) {
                 forEach(
                         woven,
                         type,
                         stored.input(next),
-                        graph,
+                        loader,
                         (field, saved, in) -> stored.scan().skip(saved.letter(), in, follow));
             } else {
                 stored.scan().made(type, stored.input(next), follow);
@@ -128,18 +132,18 @@ final class FinalFields {
     }
 
     /** Reads the key in an embedded copy of a durable object; null if its class has none. */
-    static @Nullable String key(ObjectLoader graph, int slot, StoredClass type, Class<?> declared) {
+    static @Nullable String key(ObjectLoader loader, int slot, StoredClass type, Class<?> declared) {
         Field keyField = SaveableSerializer.keyField(declared);
         Object key = null;
-        StateReader.Place place = graph.enter(slot, -1);
+        StateReader.Place place = loader.enter(slot, /* constructing= */ -1);
         for (Shape.Field each : type.fields()) {
             if (keyField != null && each.name().equals(keyField.getName())) {
-                key = graph.reader.boxed(each.letter());
+                key = loader.reader.boxed(each.letter());
                 break;
             }
-            graph.stored().scan().skip(each.letter(), graph.reader, null);
+            loader.stored().scan().skip(each.letter(), loader.reader, /* numbers= */ null);
         }
-        graph.reader.goBack(place);
+        loader.reader.goBack(place);
         return key == null ? null : key instanceof Enum<?> constant ? constant.name() : key.toString();
     }
 
@@ -153,16 +157,17 @@ final class FinalFields {
      *
      * @param saved positioned at the first field of the object; not advanced
      */
-    static void forEach(Serializer serializer, StoredClass type, ByteInput saved, ObjectLoader graph, Visitor visitor) {
-        StateReader in = new StateReader(graph);
-        in.enter(saved.bytes, saved.at, saved.end, -1);
-        int[] places = graph.stored().scan().offsets(type.descriptor, in);
+    static void forEach(
+            Serializer serializer, StoredClass type, ByteInput saved, ObjectLoader loader, Visitor visitor) {
+        StateReader in = new StateReader(loader);
+        in.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
+        int[] offsets = loader.stored().scan().offsets(type.descriptor, in);
         FieldMapping mapping = ResolvedClass.of(type).mapping();
-        for (int place = 0; place < (mapping == null ? type.finals : mapping.finals()); place++) {
-            int source = mapping == null ? place : mapping.sources()[place];
+        for (int index = 0; index < (mapping == null ? type.finals : mapping.finals()); index++) {
+            int source = mapping == null ? index : mapping.sources()[index];
             if (source >= 0) {
-                in.at = places[source];
-                visitor.visit(serializer.field(place), type.fields().get(source), in);
+                in.at = offsets[source];
+                visitor.visit(serializer.field(index), type.fields().get(source), in);
             }
         }
     }
@@ -174,15 +179,19 @@ final class FinalFields {
      * @param serializer the serializer of the saved object's class, if that is woven
      */
     static void check(
-            Object there, @Nullable Object made, Descriptor then, @Nullable Serializer serializer, Serializer today) {
+            Object existing,
+            @Nullable Object made,
+            Descriptor asSaved,
+            @Nullable Serializer serializer,
+            Serializer current) {
         if (made != null) {
-            throw new StateReadException("Two final fields refer to two objects of " + then.name()
+            throw new StateReadException("Two final fields refer to two objects of " + asSaved.name()
                     + ", and the saved state has one object for both. Let the constructor set both to the same"
                     + OR_RECOVER);
         }
-        if (!fits(today, then, serializer)) {
+        if (!fits(current, asSaved, serializer)) {
             throw new StateReadException("A final field refers to a "
-                    + there.getClass().getName() + ", and the saved state has a " + then.name()
+                    + existing.getClass().getName() + ", and the saved state has a " + asSaved.name()
                     + " for it. Create that type in the constructor" + OR_RECOVER);
         }
     }
@@ -191,50 +200,52 @@ final class FinalFields {
      * Throws if a final field refers to an object that cannot be filled, although an object was saved for it.
      * Keeping what the constructor created would discard the saved values.
      */
-    static void checkStillWoven(Serializer today, Descriptor then) {
-        if (today instanceof RefusedSerializer refused) {
+    static void checkStillWoven(Serializer current, Descriptor asSaved) {
+        if (current instanceof RefusedSerializer refused) {
             throw UnwovenParts.unreadable(refused);
         }
-        if (today instanceof CodecSerializer && then.kind() == Kind.OBJECT && !then.isFixed()) {
-            throw UnwovenParts.failure(today.type());
+        if (current instanceof CodecSerializer && asSaved.kind() == Kind.OBJECT && !asSaved.isFixed()) {
+            throw UnwovenParts.failure(current.type());
         }
     }
 
     /** As {@link #check}, for the durable object itself. */
-    static void checkRoot(Object there, Descriptor then, @Nullable Serializer serializer) {
-        if (!fits(GeneratedSubclassSerializer.ofThere(there), then, serializer)) {
-            String now = there.getClass().getName();
-            throw new StateReadException("it was saved as " + then.name() + ", and is constructed as " + now
+    static void checkRoot(Object existing, Descriptor asSaved, @Nullable Serializer serializer) {
+        if (!fits(GeneratedSubclassSerializer.ofThere(existing), asSaved, serializer)) {
+            String now = existing.getClass().getName();
+            throw new StateReadException("it was saved as " + asSaved.name() + ", and is constructed as " + now
                     + " now. Construct the former, or give " + now + " a @Checkpointed(name = \"...\") of its own");
         }
     }
 
-    static boolean fits(Serializer today, Descriptor then, @Nullable Serializer serializer) {
-        Descriptor now = today.descriptor();
-        if (today instanceof FormSerializer || today instanceof FieldsSerializer || Form.of(then) != null) {
-            return today.shapes().get(today.shapes().size() - 1).isNamed(then.name()) && now.kind() == then.kind();
+    /** Returns whether an object can take the saved data. The parameters are those of {@link #check}. */
+    static boolean fits(Serializer current, Descriptor asSaved, @Nullable Serializer serializer) {
+        Descriptor now = current.descriptor();
+        if (current instanceof FormSerializer || current instanceof FieldsSerializer || Form.of(asSaved) != null) {
+            return current.shapes().get(current.shapes().size() - 1).isNamed(asSaved.name())
+                    && now.kind() == asSaved.kind();
         }
         return serializer == null
-                ? now.kind() == then.kind() && now.contents() == then.contents()
-                : serializer == today;
+                ? now.kind() == asSaved.kind() && now.contents() == asSaved.contents()
+                : serializer == current;
     }
 
     /**
      * Returns false for a JDK collection that differs from the saved one in more than its elements: in its class, or in
      * its {@link ConstructionParameters}.
      */
-    static boolean isSameKind(ObjectLoader graph, int slot, Object there, Serializer today) {
-        Descriptor now = today.descriptor();
+    static boolean isSameKind(ObjectLoader loader, int slot, Object existing, Serializer current) {
+        Descriptor now = current.descriptor();
         if (now.kind() != Kind.BUILT_IN
                 || now.contents() == Contents.NONE
                 || now.version() > 0
-                || there.getClass().isArray()) {
+                || existing.getClass().isArray()) {
             return true;
         }
         boolean hasParameters =
                 now.finals() > 0 && !now.fields().get(now.finals() - 1).name().equals("size");
-        return now.name().equals(graph.stored().typeOf(slot).descriptor.name())
-                && (!hasParameters || ConstructionParameters.areSaved(graph, slot, there, today));
+        return now.name().equals(loader.stored().typeOf(slot).descriptor.name())
+                && (!hasParameters || ConstructionParameters.areSaved(loader, slot, existing, current));
     }
 
     /**
@@ -243,19 +254,19 @@ final class FinalFields {
      *
      * @param saved positioned at the saved fields; not advanced
      */
-    static List<String> differing(Object there, StoredClass type, ByteInput saved, ObjectLoader graph) {
+    static List<String> differing(Object existing, StoredClass type, ByteInput saved, ObjectLoader loader) {
         List<String> names = new ArrayList<>(0);
-        StateReader in = new StateReader(graph);
-        in.enter(saved.bytes, saved.at, saved.end, -1);
+        StateReader in = new StateReader(loader);
+        in.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
         for (Shape.Field each : type.fields().subList(0, type.descriptor.finals())) {
             int from = in.at;
-            graph.stored().scan().skip(each.letter(), in, null);
+            loader.stored().scan().skip(each.letter(), in, /* numbers= */ null);
             int to = in.at;
             Field field = each.letter() == 'L' && saved.bytes[from] == Tag.OBJECT
                     ? null
-                    : BY_NAME.get(there.getClass()).get(each.name());
+                    : BY_NAME.get(existing.getClass()).get(each.name());
             in.at = from;
-            if (field != null && differs(field, there, in, each.letter())) {
+            if (field != null && differs(field, existing, in, each.letter())) {
                 names.add(field.getDeclaringClass().getSimpleName() + '.' + field.getName());
             }
             in.at = to;
@@ -267,10 +278,10 @@ final class FinalFields {
      * Returns whether a field differs from its saved value. Also compares the string forms, since numbers may have been
      * widened, and not all values define {@code equals}.
      */
-    static boolean differs(Field field, Object there, StateReader in, char letter) {
+    static boolean differs(Field field, Object existing, StateReader in, char letter) {
         try {
             field.setAccessible(true);
-            Object now = field.get(there);
+            Object now = field.get(existing);
             if (now != null
                     && (!Serializers.isInline(now)
                             || now instanceof InstantSource
@@ -279,8 +290,8 @@ final class FinalFields {
                 // construct that object.
                 return false;
             }
-            Object then = in.boxed(letter);
-            return !Objects.equals(now, then) && !String.valueOf(now).equals(String.valueOf(then));
+            Object asSaved = in.boxed(letter);
+            return !Objects.equals(now, asSaved) && !String.valueOf(now).equals(String.valueOf(asSaved));
         } catch (IllegalAccessException | RuntimeException unreadable) {
             return false; // The value is not needed, so this failure must not end the recovery.
         }

@@ -36,53 +36,53 @@ final class FixedParts {
     /** The largest set whose elements are paired; pairing takes quadratic time. */
     private static final int MAX_OF_SET = 256;
 
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
 
     /** The slots from which no mutable object is reachable. */
     private final BitSet constant = new BitSet();
 
-    /** Null if each mutable part must be filled. */
-    private final @Nullable Pairing optional;
+    /** Receives the pairs, and decides what to fill. If null, each mutable part must be paired, and is filled here. */
+    private final @Nullable Pairing pairing;
 
     /** Receives the parts of an immutable object that is replaced, and therefore need not match the saved one. */
     interface Pairing {
-        void paired(long saved, Object there);
+        void paired(long saved, Object existing);
 
         void ambiguous();
     }
 
-    FixedParts(ObjectLoader graph, @Nullable Pairing optional) {
-        this.optional = optional;
-        this.graph = graph;
-        this.stored = graph.stored();
+    FixedParts(ObjectLoader loader, @Nullable Pairing pairing) {
+        this.pairing = pairing;
+        this.loader = loader;
+        this.stored = loader.stored();
     }
 
     /**
      * Fills the parts of an object of the saved class, or of an equivalent collection.
      *
-     * @throws StateReadException if the pairing is ambiguous, and not optional
+     * @throws StateReadException if the pairing is ambiguous, and there is no {@link Pairing} to notify
      */
-    void refill(int slot, Object there) {
+    void refill(int slot, Object existing) {
         StoredClass type = stored.typeOf(slot);
         ByteInput in = stored.input(slot);
         in.at = stored.slots().starts[slot];
         if (Form.of(type.descriptor) != null) {
-            refillForm(type, in, there);
-        } else if (there instanceof Record record) {
+            refillForm(type, in, existing);
+        } else if (existing instanceof Record record) {
             refill(type, in, record);
-        } else if (there instanceof Map<?, ?> map && map.size() > 1) {
+        } else if (existing instanceof Map<?, ?> map && map.size() > 1) {
             refill(in, map);
         } else {
             List<Long> saved = new ArrayList<>();
             stored.scan().made(type, in, saved::add);
-            List<Object> held = held(to -> Serializers.of(there).write(there, to));
-            if (there instanceof Set && (saved.size() > 1 || held.size() > 1)) {
+            List<Object> held = held(to -> Serializers.of(existing).write(existing, to));
+            if (existing instanceof Set && (saved.size() > 1 || held.size() > 1)) {
                 saved.stream()
-                        .filter(this::leadsToChange)
-                        .forEach(each -> pair(List.of(each), alike(each, held), there));
+                        .filter(this::reachesMutable)
+                        .forEach(each -> pair(List.of(each), alike(each, held), existing));
             } else {
-                pair(saved, held, there);
+                pair(saved, held, existing);
             }
         }
     }
@@ -91,24 +91,24 @@ final class FixedParts {
      * Fills the parts of a serialized form, pairing them by position. That is correct only if the keys and other values
      * between the parts are unchanged.
      */
-    private void refillForm(StoredClass type, ByteInput in, Object there) {
+    private void refillForm(StoredClass type, ByteInput in, Object existing) {
         List<Long> saved = new ArrayList<>();
         stored.scan().made(type, new ByteInput(in.bytes, in.at, in.end), saved::add);
-        List<@Nullable Object> contents = FormSerializer.contents(there);
-        stored.scan().skip('L', in, null);
+        List<@Nullable Object> contents = FormSerializer.contents(existing);
+        stored.scan().skip('L', in, /* numbers= */ null);
         boolean isAligned = true;
         for (Object each : contents.subList(Math.min(1, contents.size()), contents.size())) {
             isAligned = isAligned && !in.atEnd() && matches(in, each);
         }
-        pair(saved, isAligned ? held(to -> Serializers.of(there).write(there, to)) : List.of(), there);
+        pair(saved, isAligned ? held(to -> Serializers.of(existing).write(existing, to)) : List.of(), existing);
     }
 
     private boolean matches(ByteInput in, @Nullable Object value) {
         boolean isObject = in.bytes[in.at] == Tag.OBJECT;
         if (isObject || in.bytes[in.at] == Tag.NULL || !Serializers.isInline(value)) {
-            return next('L', in).isEmpty() == Serializers.isInline(value);
+            return nextReferences('L', in).isEmpty() == Serializers.isInline(value);
         }
-        return graph.value(in).equals(value);
+        return loader.value(in).equals(value);
     }
 
     /**
@@ -125,20 +125,20 @@ final class FixedParts {
         in.at = stored.slots().starts[slot];
         return elements.stream()
                 .filter(each -> Serializers.of(each).descriptor().name().equals(type.descriptor.name()))
-                .filter(each -> FinalFields.differing(each, type, in, graph).isEmpty())
+                .filter(each -> FinalFields.differing(each, type, in, loader).isEmpty())
                 .toList();
     }
 
-    private void refill(StoredClass type, ByteInput in, Record there) {
+    private void refill(StoredClass type, ByteInput in, Record existing) {
         List<List<Long>> saved = new ArrayList<>();
-        type.fields().forEach(each -> saved.add(next(each.letter(), in)));
+        type.fields().forEach(each -> saved.add(nextReferences(each.letter(), in)));
         FieldMapping mapping = ResolvedClass.of(type).mapping();
-        RecordComponent[] components = there.getClass().getRecordComponents();
+        RecordComponent[] components = existing.getClass().getRecordComponents();
         for (int i = 0; i < components.length; i++) {
             int source = mapping == null ? i : mapping.sources()[i];
             if (source >= 0 && !saved.get(source).isEmpty()) {
-                Object value = get(components[i], there);
-                pair(saved.get(source), held(to -> to.putReference(value)), there);
+                Object value = get(components[i], existing);
+                pair(saved.get(source), held(to -> to.putReference(value)), existing);
             }
         }
     }
@@ -153,46 +153,47 @@ final class FixedParts {
         }
     }
 
-    private void refill(ByteInput in, Map<?, ?> there) {
+    private void refill(ByteInput in, Map<?, ?> existing) {
         while (!in.atEnd()) {
             ByteInput key = new ByteInput(in.bytes, in.at, in.end);
-            List<Long> ofKey = next('L', in);
-            List<Long> saved = next('L', in);
-            pair(ofKey, List.of(), there);
-            if (saved.stream().anyMatch(this::leadsToChange)) {
-                Object value = ofKey.isEmpty() && key.bytes[key.at] != Tag.NULL ? there.get(graph.value(key)) : null;
-                pair(saved, held(to -> to.putReference(value)), there);
+            List<Long> ofKey = nextReferences('L', in);
+            List<Long> saved = nextReferences('L', in);
+            pair(ofKey, List.of(), existing); // A mutable key cannot be paired; this throws if it has to be.
+            if (saved.stream().anyMatch(this::reachesMutable)) {
+                Object value =
+                        ofKey.isEmpty() && key.bytes[key.at] != Tag.NULL ? existing.get(loader.value(key)) : null;
+                pair(saved, held(to -> to.putReference(value)), existing);
             }
         }
     }
 
-    private List<Long> next(char letter, ByteInput in) {
+    private List<Long> nextReferences(char letter, ByteInput in) {
         List<Long> numbers = new ArrayList<>(1);
         stored.scan().skip(letter, in, numbers::add);
         return numbers;
     }
 
-    private void pair(List<Long> saved, List<Object> there, Object holder) {
+    private void pair(List<Long> saved, List<Object> existing, Object holder) {
         for (int i = 0; i < saved.size(); i++) {
-            if (!leadsToChange(saved.get(i))) {
+            if (!reachesMutable(saved.get(i))) {
                 continue;
             }
-            if (optional != null) {
-                if (saved.size() == there.size()) {
-                    optional.paired(saved.get(i), there.get(i));
-                } else if (!there.isEmpty()) {
-                    optional.ambiguous();
+            if (pairing != null) {
+                if (saved.size() == existing.size()) {
+                    pairing.paired(saved.get(i), existing.get(i));
+                } else if (!existing.isEmpty()) {
+                    pairing.ambiguous();
                 }
                 continue;
             }
-            if (saved.size() != there.size()) {
+            if (saved.size() != existing.size()) {
                 throw new StateReadException("A final field leads to a "
                         + Serializers.of(holder).descriptor().name()
                         + ", which cannot be filled, and it is ambiguous which of its elements is the "
                         + stored.typeOf(stored.slot(saved.get(i))).descriptor.name()
                         + " of the saved state. Make the field not final" + FinalFields.OR_RECOVER);
             }
-            graph.refill(saved.get(i), there.get(i));
+            loader.refill(saved.get(i), existing.get(i));
         }
     }
 
@@ -223,17 +224,17 @@ final class FixedParts {
     }
 
     /** Returns whether a saved object, or any object reachable from it, is mutable. */
-    boolean leadsToChange(long number) {
+    boolean reachesMutable(long number) {
         Deque<Integer> ahead = new ArrayDeque<>(List.of(stored.slot(number)));
-        List<Integer> met = new ArrayList<>();
+        List<Integer> visited = new ArrayList<>();
         for (Integer slot = ahead.poll(); slot != null; slot = ahead.poll()) {
             if (!stored.typeOf(slot).descriptor.isFixed()) {
-                met.forEach(constant::clear);
+                visited.forEach(constant::clear); // They were set only provisionally, to end cycles.
                 return true;
             }
             if (!constant.get(slot)) {
                 constant.set(slot);
-                met.add(slot);
+                visited.add(slot);
                 stored.scan().object(stored, slot, each -> ahead.add(stored.slot(each)));
             }
         }

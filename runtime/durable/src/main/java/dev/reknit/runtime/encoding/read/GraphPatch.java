@@ -36,7 +36,7 @@ public final class GraphPatch {
     /** The saved objects by number. Null until a patch needs another object than the root. */
     private @Nullable Map<Long, Object> objects;
 
-    /** The keys of {@link #objects}, for tests that allocate nothing. */
+    /** The keys of {@link #objects}, for lookups without boxing. */
     private NumberSet numbers = new NumberSet();
 
     private MutableKeys keys = new MutableKeys();
@@ -55,7 +55,7 @@ public final class GraphPatch {
 
     /** Returns whether the classes of the graph allow patches. */
     public boolean isPossible() {
-        var unused = classes.all();
+        var unused = classes.all(); // Examines the classes that were added since the last call.
         return classes.allowPatches();
     }
 
@@ -123,6 +123,7 @@ public final class GraphPatch {
         keys.verify();
     }
 
+    /** Puts the copied collections in place of their originals. */
     void publish(ReturnedCollections returned) {
         if (copies != null) {
             copies.publish(returned);

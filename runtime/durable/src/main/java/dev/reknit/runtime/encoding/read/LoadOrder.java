@@ -13,7 +13,7 @@ import java.util.List;
  * that deep structures need no deep stack. Not thread-safe.
  *
  * <p>An object that refers to an {@linkplain EagerObjects eager object} is postponed until all others are loaded. Its
- * remaining fields are loaded earlier, since it may itself be a key.
+ * fields that need no eager object are loaded at once, since it may itself be a key.
  */
 final class LoadOrder {
     /**
@@ -22,7 +22,7 @@ final class LoadOrder {
      */
     private static final int MAX_NESTED = 8;
 
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
     private final EagerObjects eager;
     private final BitSet underWay;
@@ -33,7 +33,7 @@ final class LoadOrder {
     /** The slots that were visited as reachable from an eager object. */
     private final BitSet reached = new BitSet();
 
-    private final BitSet prepared = new BitSet();
+    private final BitSet visitedDeepestFirst = new BitSet();
 
     /** The number of eager objects under construction. */
     private int nested;
@@ -43,8 +43,8 @@ final class LoadOrder {
      *
      * @param underWay the slots of the objects that are created or under construction
      */
-    LoadOrder(ObjectLoader graph, StoredGraph stored, EagerObjects eager, BitSet underWay) {
-        this.graph = graph;
+    LoadOrder(ObjectLoader loader, StoredGraph stored, EagerObjects eager, BitSet underWay) {
+        this.loader = loader;
         this.stored = stored;
         this.eager = eager;
         this.underWay = underWay;
@@ -55,7 +55,7 @@ final class LoadOrder {
         postponed.clear();
         postponedInOrder.clear();
         reached.clear();
-        prepared.clear();
+        visitedDeepestFirst.clear();
         nested = 0;
     }
 
@@ -66,7 +66,7 @@ final class LoadOrder {
 
     /** Loads all queued objects. While an eager object is under construction, skips those that need another one. */
     void drain() {
-        boolean before = graph.late().now(false);
+        boolean before = loader.deferred().setFilling(false);
         do {
             while (!queue.isEmpty() || (nested == 0 && !postponedInOrder.isEmpty())) {
                 if (queue.isEmpty()) {
@@ -75,26 +75,26 @@ final class LoadOrder {
                     loadOrPostpone(queue.take());
                 }
             }
-        } while (graph.reuse != null && graph.reuse.updateNext());
-        boolean unused = graph.late().now(before);
+        } while (loader.reuse != null && loader.reuse.updateNext());
+        boolean unused = loader.deferred().setFilling(before);
     }
 
     private void loadOrPostpone(int slot) {
         if (!eager.isNeededBy(slot)) {
-            graph.load(slot);
+            loader.load(slot);
             return;
         }
         postponed.set(slot);
         postponedInOrder.add(slot);
         if (stored.slots().objects[slot] instanceof Saveable) {
-            graph.loadWithoutEager(slot);
+            loader.loadWithoutEager(slot);
         }
     }
 
     private void loadIfPostponed(int slot) {
         if (postponed.get(slot)) {
             postponed.clear(slot);
-            graph.load(slot);
+            loader.load(slot);
         }
     }
 
@@ -112,9 +112,9 @@ final class LoadOrder {
                     && stored.slots().objects[next] != null
                     && (nested <= MAX_NESTED || !isWoven(next))) {
                 reached.set(next);
-                if ((postponed.get(next) || graph.late().isWaiting(next)) && !eager.needsOneOf(next, underWay)) {
+                if ((postponed.get(next) || loader.deferred().isWaiting(next)) && !eager.needsOneOf(next, underWay)) {
                     loadIfPostponed(next);
-                    graph.late().fillIfWaiting(next, eager::isNeededBy);
+                    loader.deferred().fillIfWaiting(next, eager::isNeededBy);
                     loadAndFill();
                 }
                 stored.scan().object(stored, next, each -> ahead.add(stored.slot(each)));
@@ -127,12 +127,12 @@ final class LoadOrder {
     private void makeDeepestFirst(List<Integer> parts) {
         Deque<Integer> open = new ArrayDeque<>(parts);
         for (Integer next = open.poll(); next != null; next = open.poll()) {
-            if (next < 0) {
+            if (next < 0) { // The complement of a slot, pushed below: all that it refers to has been visited.
                 if (eager.has(~next) && !underWay.get(~next) && !eager.needsOneOf(~next, underWay)) {
-                    Object unused = graph.object(stored.slots().number(~next));
+                    Object unused = loader.object(stored.slots().number(~next));
                 }
-            } else if (!prepared.get(next) && !isWoven(next)) {
-                prepared.set(next);
+            } else if (!visitedDeepestFirst.get(next) && !isWoven(next)) {
+                visitedDeepestFirst.set(next);
                 open.push(~next);
                 stored.scan().object(stored, next, each -> open.push(stored.slot(each)));
             }
@@ -141,7 +141,7 @@ final class LoadOrder {
 
     private void loadAndFill() {
         drain();
-        graph.late().fillAllBut(eager::isNeededBy);
+        loader.deferred().fillAllBut(eager::isNeededBy);
     }
 
     private boolean isWoven(int slot) {

@@ -73,29 +73,32 @@ final class MutableKeys {
         }
     }
 
-    /** Declines the patches since the last call if a table no longer finds all its keys. */
+    /** Throws if a table no longer finds all its keys, which declines the patches since the last call. */
     void verify() {
-        Set<Class<?>> rehashed = new HashSet<>(0);
+        Set<Class<?>> classesWithNewHash = new HashSet<>(0);
         hashes.forEach((part, hash) -> {
             if (hash(part) != hash) {
-                rehashed.add(part.getClass());
+                classesWithNewHash.add(part.getClass());
             }
         });
         hashes.clear();
-        if (mayHaveMoved || !rehashed.isEmpty()) {
-            tables.values().removeIf(each -> !verify(each, rehashed));
+        if (mayHaveMoved || !classesWithNewHash.isEmpty()) {
+            tables.values().removeIf(each -> !verify(each, classesWithNewHash));
         }
         mayHaveMoved = false;
     }
 
-    /** Returns false at the first key that cannot move, so that a table of strings costs nothing. */
-    private boolean verify(Object table, Set<Class<?>> rehashed) {
+    /**
+     * Throws if a table does not find a key. Returns whether to keep checking the table after later patches: false at
+     * the first key whose hash cannot change, so that a table of strings costs nothing.
+     */
+    private boolean verify(Object table, Set<Class<?>> classesWithNewHash) {
         Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
         for (Object each : keys) {
             if (each != null && (CopyRules.isStable(each) || !HAS_HASH_CODE.get(each.getClass()))) {
                 return false;
             }
-            if (each != null && !mayHaveMoved && !rehashed.contains(each.getClass())) {
+            if (each != null && !mayHaveMoved && !classesWithNewHash.contains(each.getClass())) {
                 return true;
             }
             if (!keys.contains(each)) {

@@ -57,10 +57,12 @@ public final class ObjectLoader implements ReadContext {
     private final StateTypes types;
     private final StoredGraph stored = new StoredGraph();
     private final Slots slots = stored.slots();
+    /** The class names of the maps and sets that have lost entries, because keys are now equal or are not found. */
     public final Set<String> collapsed = new TreeSet<>();
+
     private final List<CopiedComponent> copies = new ArrayList<>(0);
     final StateReader reader = new StateReader(this);
-    private final DeferredContents late = new DeferredContents(this, stored);
+    private final DeferredContents deferred = new DeferredContents(this, stored);
     private final LibraryTables libraryTables = new LibraryTables();
     private final ConstructedObjects finals = new ConstructedObjects(this);
     /** The comparators and clocks that the root's constructor has set. */
@@ -68,6 +70,7 @@ public final class ObjectLoader implements ReadContext {
 
     private boolean hasNamedValues;
 
+    /** The slots whose objects are created or under construction. */
     private final BitSet underWay = new BitSet();
 
     /** The slots whose objects were created by application constructors, and are only refilled. */
@@ -77,7 +80,7 @@ public final class ObjectLoader implements ReadContext {
     private final LoadOrder order = new LoadOrder(this, stored, eager, underWay);
 
     /** The depth at which fields are read without creating eager objects; -1 for none. */
-    private int withoutEager = -1;
+    private int depthWithoutEager = -1;
 
     private int depth;
 
@@ -87,21 +90,21 @@ public final class ObjectLoader implements ReadContext {
     private boolean hasSkippedField;
 
     /** The slots whose objects are completely restored. */
-    private final BitSet settled = new BitSet();
+    private final BitSet restored = new BitSet();
 
     /** Whether the decoded state differs from the stored bytes, for example because element types were converted. */
-    private boolean converted;
+    private boolean differsFromStored;
 
     /** The object that {@link #fill(Object, long)} restores; null if the root is created from its record. */
     private @Nullable Object root;
 
     /** The slots of objects that have their own durable state, but that an earlier version saved in this graph. */
-    private final BitSet owners = new BitSet();
+    private final BitSet durableSlots = new BitSet();
 
     private final BitSet lenientSlots = new BitSet();
 
     /** Whether {@link dev.reknit.AfterRecovery} methods are called. */
-    private boolean notifies;
+    private boolean runsCallbacks;
     /** The slots that are preserved as stored bytes, although their class is known. */
     private final BitSet opaque = new BitSet(0);
 
@@ -129,23 +132,23 @@ public final class ObjectLoader implements ReadContext {
 
     ObjectLoader(StateTypes types, @Nullable ReadRehearsal rehearsal) {
         this.rehearsal = rehearsal;
-        this.notifies = rehearsal == null;
+        this.runsCallbacks = rehearsal == null;
         this.types = types;
         this.unknown = new UnknownParts(stored, types, this::canResolve);
     }
 
-    /** See {@link GraphDecoding#record}. */
+    /** Adds a stored record; see {@link GraphDecoding#record}. */
     public void record(int type, byte[] bytes) {
         stored.record(type, bytes);
         eager.clear();
     }
 
-    /** See {@link GraphDecoding#share}. */
+    /** Makes the load keep live objects where it can; see {@link GraphDecoding#share}. */
     public void reuse(LiveParts live) {
         reuse = new PartReuse(this, live);
     }
 
-    /** See {@link GraphDecoding#read}. */
+    /** Creates an object and all that it leads to; see {@link GraphDecoding#read}. */
     public Object read(long number) {
         return ApplicationCode.run(() -> {
             types.admit(stored.classes());
@@ -155,7 +158,7 @@ public final class ObjectLoader implements ReadContext {
         });
     }
 
-    /** See {@link GraphDecoding#fill}. */
+    /** Restores the saved state into a constructed root; see {@link GraphDecoding#fill}. */
     public void fill(Object root, long number) {
         ApplicationCode.run(() -> {
             prepare(root);
@@ -166,7 +169,7 @@ public final class ObjectLoader implements ReadContext {
             FinalFields.checkRoot(root, type.descriptor, saved instanceof SaveableSerializer ? saved : null);
             refill(number, root);
             finish();
-            converted |= hasNamedValues && ConstructorValues.recovered(stored, types);
+            differsFromStored |= hasNamedValues && ConstructorValues.recovered(stored, types);
             return root;
         });
     }
@@ -181,10 +184,10 @@ public final class ObjectLoader implements ReadContext {
         Map<String, @Nullable Object> values = new HashMap<>();
         prepare(live);
         slots.objects[slot] = live;
-        settled.set(slot);
-        notifies = false;
+        restored.set(slot);
+        runsCallbacks = false;
         Object unused = ApplicationCode.run(() -> {
-            StateReader.Place place = enter(slot, -1);
+            StateReader.Place place = enter(slot, /* constructing= */ -1);
             reader.begin(StoredClass.NONE);
             for (Shape.Field each : type.fields()) {
                 lenient = true; // The class may no longer have this field.
@@ -210,15 +213,15 @@ public final class ObjectLoader implements ReadContext {
 
     /** Decodes the arguments of a call. In the bytes, they precede the objects that they refer to. */
     public @Nullable Object[] arguments(
-            byte[] bytes, int from, int to, StoredClass call, List<Shape.Field> today, Map<Integer, Object> there) {
+            byte[] bytes, int from, int to, StoredClass call, List<Shape.Field> current, Map<Integer, Object> bound) {
         ByteInput in = new ByteInput(bytes, from, to);
-        stored.scan().fields(call.descriptor, in, null);
+        stored.scan().fields(call.descriptor, in, /* numbers= */ null);
         stored.only(bytes, in);
-        there.forEach((number, object) -> slots.objects[slots.of(number)] = object);
+        bound.forEach((number, object) -> slots.objects[slots.of(number)] = object);
         underWay.clear();
         given.clear();
-        owners.clear();
-        settled.clear();
+        durableSlots.clear();
+        restored.clear();
         lenientSlots.clear();
         opaque.clear();
         unknown.clear();
@@ -228,16 +231,16 @@ public final class ObjectLoader implements ReadContext {
         order.clear();
         eager.clear();
         copies.clear();
-        withoutEager = -1;
+        depthWithoutEager = -1;
         depth = 0;
-        late.clear();
+        deferred.clear();
         libraryTables.clear();
         reader.reset();
         return (@Nullable Object[]) ApplicationCode.run(() -> {
             StateReader.Place place = reader.leave();
             reader.enter(bytes, from, to, -1);
             reader.begin(call);
-            @Nullable Object[] arguments = reader.takeAll(today);
+            @Nullable Object[] arguments = reader.takeAll(current);
             reader.goBack(place);
             finish();
             return arguments;
@@ -259,7 +262,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Returns whether application code has not yet seen an object, other than in {@code hashCode} or comparisons. */
     boolean isNew(int slot) {
-        return underWay.get(slot) && !settled.get(slot) && !owners.get(slot);
+        return underWay.get(slot) && !restored.get(slot) && !durableSlots.get(slot);
     }
 
     @Override
@@ -299,9 +302,10 @@ public final class ObjectLoader implements ReadContext {
         return opaque.get(slot) ? ResolvedClass.of(stored.typeOf(slot)).opaque() : stored.typeOf(slot);
     }
 
+    /** Notes that the state differs from the stored bytes, so that the next encoding cannot build on them. */
     @Override
     public void outdated() {
-        converted = true;
+        differsFromStored = true;
     }
 
     @Override
@@ -315,13 +319,14 @@ public final class ObjectLoader implements ReadContext {
     }
 
     @Override
-    public boolean isReplaced(long number, @Nullable Object there) {
-        return finals.isReplaced(stored.slot(number), there);
+    public boolean isReplaced(long number, @Nullable Object existing) {
+        return finals.isReplaced(stored.slot(number), existing);
     }
 
     @Override
     public boolean isInFinalCycle(int slot) {
-        return FinalFields.isInCycle(this, slot, false) && FinalFields.isInCycle(this, slot, true);
+        return FinalFields.isInCycle(this, slot, /* asDeclared= */ false)
+                && FinalFields.isInCycle(this, slot, /* asDeclared= */ true);
     }
 
     @Override
@@ -331,11 +336,11 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public boolean defersContents() {
-        return !late.isNow();
+        return !deferred.isFilling();
     }
 
-    DeferredContents late() {
-        return late;
+    DeferredContents deferred() {
+        return deferred;
     }
 
     /**
@@ -353,18 +358,20 @@ public final class ObjectLoader implements ReadContext {
      * Returns the serializer to read an object with. A library object is read the way it was stored, regardless of how
      * its class is currently saved.
      */
-    Serializer formNow(int slot, Object made) {
+    Serializer serializerFor(int slot, Object made) {
         if (made instanceof UnknownObject unknown) {
             return unknown.serializer;
         }
-        Serializer today = GeneratedSubclassSerializer.ofThere(made);
-        if (today instanceof FormSerializer
-                || today instanceof FieldsSerializer
+        Serializer current = GeneratedSubclassSerializer.ofThere(made);
+        if (current instanceof FormSerializer
+                || current instanceof FieldsSerializer
                 || Form.of(stored.typeOf(slot).descriptor) != null) {
             Serializer saved = ResolvedClass.of(stored.typeOf(slot)).serializer(types);
-            return saved.type() == made.getClass() || (slots.objects[slot] == made && !given.get(slot)) ? saved : today;
+            return saved.type() == made.getClass() || (slots.objects[slot] == made && !given.get(slot))
+                    ? saved
+                    : current;
         }
-        return today;
+        return current;
     }
 
     @Override
@@ -395,7 +402,7 @@ public final class ObjectLoader implements ReadContext {
         if (conversions != null) {
             conversions.checkReference(stored.slot(number));
         }
-        return withoutEager == depth && eager.isMadeWith(stored.slot(number)) ? null : object(number);
+        return depthWithoutEager == depth && eager.needsEagerToCreate(stored.slot(number)) ? null : object(number);
     }
 
     @Override
@@ -464,7 +471,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Leaves an object whose final fields have been read, and queues the loading of the rest. */
     void loadLater(int slot, StateReader.Place place) {
-        if (!reader.isMapped()) {
+        if (!reader.isMapped()) { // The fields of a changed class are located from the start of the record.
             slots.places[slot] = reader.at;
         }
         reader.goBack(place);
@@ -489,34 +496,35 @@ public final class ObjectLoader implements ReadContext {
         }
     }
 
+    /** Loads all that is pending, repairs hash tables, converts elements, and calls {@code AfterRecovery} methods. */
     void finish() {
         finals.finish();
         drain();
-        late.fillAll();
+        deferred.fillAll();
         if (reuse != null) {
             reuse.finish();
         }
-        late.settle(given, collapsed::add);
-        converted |= libraryTables.rehash(collapsed::add);
+        deferred.refillDefective(given, collapsed::add);
+        differsFromStored |= libraryTables.rehash(collapsed::add);
         copies.forEach(CopiedComponent::complete);
         copies.clear();
         finals.complete();
         eager.forEachBroken(given, collapsed::add);
         List<Object> recovered = new ArrayList<>();
-        BitSet evolved = new BitSet(0);
+        BitSet evolved = new BitSet(0); // The new objects whose class has other fields than were stored.
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
-            if (made != null && Settling.concerns(made) && !owners.get(i) && !settled.get(i)) {
-                settled.set(i);
+            if (made != null && Settling.concerns(made) && !durableSlots.get(i) && !restored.get(i)) {
+                restored.set(i);
                 Settling settling = Settling.of(made.getClass());
-                converted |= settling.convert(made, given.get(i));
+                differsFromStored |= settling.convert(made, given.get(i));
                 evolved.set(
                         i,
-                        notifies
+                        runsCallbacks
                                 && !given.get(i)
                                 && underWay.get(i)
                                 && ResolvedClass.of(typeOf(i)).mapping() != null);
-                if (notifies && made != root && settling.hasCallbacks()) {
+                if (runsCallbacks && made != root && settling.hasCallbacks()) {
                     recovered.add(made);
                 }
             }
@@ -553,7 +561,7 @@ public final class ObjectLoader implements ReadContext {
         if (slot < 0 || eager.parts(slot).isEmpty()) {
             return false;
         }
-        converted = true; // The copies are not in any checkpoint.
+        differsFromStored = true; // The copies are not in any checkpoint.
         if (eager.has(slot)) {
             return false;
         }
@@ -568,20 +576,20 @@ public final class ObjectLoader implements ReadContext {
 
     /** Like {@link #load}, but leaves null in the fields that would require an eager object to be created. */
     void loadWithoutEager(int slot) {
-        withoutEager = depth;
+        depthWithoutEager = depth;
         load(slot);
-        withoutEager = -1;
+        depthWithoutEager = -1;
     }
 
     /** Loads the non-final fields and the contents of an object. */
     void load(int slot) {
-        if (reuse != null && reuse.load(slot, withoutEager == depth, lenientSlots.get(slot))) {
+        if (reuse != null && reuse.load(slot, depthWithoutEager == depth, lenientSlots.get(slot))) {
             return;
         }
         StoredClass type = typeOf(slot);
         Object made = Objects.requireNonNull(slots.objects[slot]);
-        Serializer serializer = formNow(slot, made);
-        StateReader.Place place = enter(slot, -1);
+        Serializer serializer = serializerFor(slot, made);
+        StateReader.Place place = enter(slot, /* constructing= */ -1);
         reader.begin(type);
         reader.passFinalFields();
         lenient = lenientSlots.get(slot);
@@ -617,7 +625,7 @@ public final class ObjectLoader implements ReadContext {
      */
     void fill(int slot, int from, int at, int count) {
         Object made = Objects.requireNonNull(slots.objects[slot]);
-        Serializer serializer = formNow(slot, made);
+        Serializer serializer = serializerFor(slot, made);
         List<Piece> more = stored.pieces(slot);
         int index = count;
         ListOfKeys keys = null;
@@ -638,7 +646,7 @@ public final class ObjectLoader implements ReadContext {
             boolean waits = reader.takeWaiting();
             reader.goBack(place);
             if (waits) {
-                late.add(slot, i, reached, index);
+                deferred.add(slot, i, reached, index);
                 break;
             }
         }
@@ -674,9 +682,9 @@ public final class ObjectLoader implements ReadContext {
     /** Clears an object, and returns the offset at which its stored contents begin. */
     int empty(int slot) {
         Object made = Objects.requireNonNull(slots.objects[slot]);
-        formNow(slot, made).clear(made);
+        serializerFor(slot, made).clear(made);
         ByteInput in = stored.atFields(slot);
-        stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
+        stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
         return in.at;
     }
 
@@ -684,7 +692,7 @@ public final class ObjectLoader implements ReadContext {
         int before = serializer instanceof FormSerializer ? -1 : keys(made);
         int reached = serializer.fill(made, reader, index);
         if (before >= 0 && keys(made) - before < reached - index) {
-            late.collapsed(slot);
+            deferred.collapsed(slot);
         }
         return reached;
     }
@@ -696,9 +704,9 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public Object into(long number, Object empty) {
-        Object there = slots.objects[stored.slot(number)];
-        if (there != null) {
-            return there;
+        Object existing = slots.objects[stored.slot(number)];
+        if (existing != null) {
+            return existing;
         }
         refill(number, empty);
         return empty;
@@ -710,50 +718,50 @@ public final class ObjectLoader implements ReadContext {
      * discard that data.
      */
     @Override
-    public boolean claim(int holder, @Nullable Object there) {
-        if (there instanceof Saveable && SaveableSerializer.isInjected(there) && slots.objects[holder] == root) {
-            Host.keepAsState(there);
+    public boolean claim(int holder, @Nullable Object existing) {
+        if (existing instanceof Saveable && SaveableSerializer.isInjected(existing) && slots.objects[holder] == root) {
+            Host.keepAsState(existing);
         }
-        return !SaveableSerializer.isInjected(there);
+        return !SaveableSerializer.isInjected(existing);
     }
 
     @Override
-    public void refill(long number, @Nullable Object there) {
-        finals.refill(number, there);
+    public void refill(long number, @Nullable Object existing) {
+        finals.refill(number, existing);
     }
 
     /** Returns whether an object has its own durable state and takes no saved data. If so, binds the slot to it. */
-    boolean bindsOwner(int slot, Object there) {
-        if (there == root || !SaveableSerializer.isOwner(there)) {
+    boolean bindIfDurable(int slot, Object existing) {
+        if (existing == root || !SaveableSerializer.isOwner(existing)) {
             return false;
         }
-        owners.set(slot);
-        if (types.owners().takesOver(there)) {
+        durableSlots.set(slot);
+        if (types.owners().takesOver(existing)) {
             return false;
         }
-        slots.objects[slot] = there;
+        slots.objects[slot] = existing;
         return true;
     }
 
     /** Binds a slot to an object that an application constructor has created. */
-    void bindGiven(int slot, Object there) {
-        slots.objects[slot] = there;
+    void bindConstructed(int slot, Object existing) {
+        slots.objects[slot] = existing;
         given.set(slot);
         underWay.set(slot);
     }
 
     /** Binds a slot to a complete object of a live graph, to which a {@link GraphPatch} is applied. */
     void bindLive(int slot, Object live) {
-        bindGiven(slot, live);
-        settled.set(slot);
+        bindConstructed(slot, live);
+        restored.set(slot);
     }
 
     /** Queues a {@linkplain #bindLive live} object to receive the non-final fields and the contents of its record. */
     void update(int slot) {
         Object live = Objects.requireNonNull(slots.objects[slot]);
-        Serializer serializer = formNow(slot, live);
+        Serializer serializer = serializerFor(slot, live);
         serializer.clear(live);
-        StateReader.Place place = enter(slot, -1);
+        StateReader.Place place = enter(slot, /* constructing= */ -1);
         reader.begin(stored.typeOf(slot));
         if (live instanceof Saveable) {
             reader.skipFinalFields();
@@ -785,6 +793,6 @@ public final class ObjectLoader implements ReadContext {
 
     /** Returns whether the objects are exactly as stored, so that the next encoding can build on the stored bytes. */
     public boolean isAsStored() {
-        return !converted && collapsed.isEmpty() && owners.isEmpty();
+        return !differsFromStored && collapsed.isEmpty() && durableSlots.isEmpty();
     }
 }

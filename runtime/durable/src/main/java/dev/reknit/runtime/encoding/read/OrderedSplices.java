@@ -30,6 +30,7 @@ final class OrderedSplices implements PieceTable.Observer {
     private final boolean isMap;
     private final List<Splice> splices = new ArrayList<>(2);
     private int size;
+    /** Whether all splices so far can be applied to the live collection, without refilling it. */
     private boolean isDirect = true;
 
     /** @param keepsKeys whether only the values of a map are replaced */
@@ -64,13 +65,14 @@ final class OrderedSplices implements PieceTable.Observer {
         size += after.size() - before.size();
     }
 
+    /** Returns the encoded keys or elements. Clears {@link #isDirect} if a hashed key is not an inline value. */
     private List<ByteBuffer> keys(ByteInput elements) {
         List<ByteBuffer> keys = new ArrayList<>();
         for (ByteInput in = new ByteInput(elements.bytes, elements.at, elements.end); !in.atEnd(); ) {
             isDirect &= collection instanceof Deque || in.bytes[in.at] != Tag.OBJECT;
             keys.add(scan.reference(in));
             if (isMap) {
-                scan.skip('L', in, null);
+                scan.skip('L', in, /* numbers= */ null);
             }
         }
         return keys;
@@ -84,7 +86,7 @@ final class OrderedSplices implements PieceTable.Observer {
     boolean isDirect(PieceTable edited) {
         if (isMap && splices.stream().anyMatch(Splice::keepsKeys)) {
             ByteInput fields = edited.fields();
-            int unused = fields.signedInt();
+            int unused = fields.signedInt(); // Skips the size. The next field says whether the map is access-ordered.
             return isDirect && !fields.bool(); // In an access-ordered map, replacing a value would move its key.
         }
         return isDirect;
@@ -93,7 +95,7 @@ final class OrderedSplices implements PieceTable.Observer {
     @SuppressWarnings("unchecked") // The elements are those that the collection has in the other process.
     void apply(StateReader reader) {
         for (Splice each : splices) {
-            List<@Nullable Object> added = read(each.added, reader, false);
+            List<@Nullable Object> added = read(each.added, reader, /* skipsValues= */ false);
             if (collection instanceof Deque<?> deque) {
                 apply((Deque<@Nullable Object>) deque, each, added);
                 continue;
@@ -129,12 +131,12 @@ final class OrderedSplices implements PieceTable.Observer {
     private List<@Nullable Object> read(ByteInput elements, StateReader reader, boolean skipsValues) {
         List<@Nullable Object> read = new ArrayList<>();
         StateReader.Place place = reader.leave();
-        reader.enter(elements.bytes, elements.at, elements.end, -1);
+        reader.enter(elements.bytes, elements.at, elements.end, /* slotOfObject= */ -1);
         reader.begin(StoredClass.NONE);
         while (!reader.atEnd()) {
             read.add(reader.takeReference());
             if (skipsValues) {
-                scan.skip('L', reader, null);
+                scan.skip('L', reader, /* numbers= */ null);
             }
         }
         reader.goBack(place);

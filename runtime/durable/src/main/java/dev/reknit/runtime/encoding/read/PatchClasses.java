@@ -42,7 +42,7 @@ final class PatchClasses {
         this.independent = independent;
     }
 
-    /** Returns the classes in the order of their numbers. */
+    /** Returns the classes in the order of their numbers. First examines new ones, which updates the other results. */
     List<StoredClass> all() {
         while (all.size() < table.size()) {
             add(new StoredClass(table.descriptor(DescriptorTable.FIRST + all.size())));
@@ -56,12 +56,13 @@ final class PatchClasses {
             types.admit(described);
         }
         for (int i = all.size(); i < described.size(); i++) {
+            // The class must get the same number here as in the process that wrote the record.
             allowPatches &= table.add(described.get(i).descriptor) == DescriptorTable.FIRST + i;
             add(described.get(i));
         }
     }
 
-    /** As {@link GraphPatch#classes}. */
+    /** Returns the classes that are saved field by field. */
     List<Class<?>> withFields() {
         List<StoredClass> unused = all();
         return withFields;
@@ -71,7 +72,7 @@ final class PatchClasses {
         return allowPatches;
     }
 
-    /** As {@link GraphPatch#declarations}. */
+    /** Returns a hash of the names and generic types of all saved fields. */
     int declarations() {
         List<StoredClass> unused = all();
         return declarations;

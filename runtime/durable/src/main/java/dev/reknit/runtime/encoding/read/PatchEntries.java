@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * other key may have changed together with the collection. Used once.
  */
 final class PatchEntries {
-    private final GraphPatch graph;
+    private final GraphPatch patch;
     private final ObjectTable table;
     private final ObjectLoader loader;
     private final InstanceLock lock;
@@ -58,7 +58,7 @@ final class PatchEntries {
     private final ForeignEdits edits;
 
     /** The highest number that the graph had before. */
-    private final long last;
+    private final long highestOldNumber;
 
     private final List<Change> changes = new ArrayList<>(2);
 
@@ -66,7 +66,7 @@ final class PatchEntries {
     private final BitSet absent = new BitSet(0);
 
     /**
-     * An entry that changes a part of a live object.
+     * An entry that changes some fields, keys or elements of a live object.
      *
      * @param edited the encoded copy after the edits; null unless the entry has edits
      * @param splices those edits, unless they are applied by index
@@ -80,14 +80,14 @@ final class PatchEntries {
             @Nullable OrderedSplices splices) {}
 
     PatchEntries(
-            GraphPatch graph,
+            GraphPatch patch,
             ObjectTable table,
             ObjectLoader loader,
             InstanceLock lock,
             ReturnedCollections returned,
             Consumer<Object> changed) {
         this.returned = returned;
-        this.graph = graph;
+        this.patch = patch;
         this.table = table;
         this.loader = loader;
         this.lock = lock;
@@ -96,7 +96,7 @@ final class PatchEntries {
         this.slots = stored.slots();
         this.reader = loader.reader;
         this.edits = new ForeignEdits(table);
-        this.last = table.last();
+        this.highestOldNumber = table.last();
     }
 
     static StateReadException declined(String found) {
@@ -113,27 +113,27 @@ final class PatchEntries {
 
     void apply(byte[] entries) {
         loader.record(RecordSink.OBJECTS, takeChanges(new ByteInput(entries, 0, entries.length)));
-        int whole = slots.count();
+        int wholeCount = slots.count(); // The first slots are those of the objects that are written whole.
         for (Change each : changes) {
             if (slots.find(each.number) >= 0) {
                 throw declined("changes of an object that it also has whole");
             }
         }
-        bind(whole);
+        bind(wholeCount);
         if (changesSharedPart && copiesCollection && !returned.isAnyReplaced()) {
             throw declined("changes of a part that another object may hold"); // A reload gives each holder its own.
         }
 
         Object unused = ApplicationCode.run(() -> {
-            for (int slot = 0; slot < whole; slot++) {
+            for (int slot = 0; slot < wholeCount; slot++) {
                 if (isRefilled(slot)) {
                     loader.update(slot);
                 }
             }
             changes.forEach(this::change);
             loader.drain();
-            if (loader.late().isAnyWaiting() || loader.eager.isAny()) {
-                graph.publish(returned); // The hash or order of a key may depend on a collection that it holds.
+            if (loader.deferred().isAnyWaiting() || loader.eager.isAny()) {
+                patch.publish(returned); // The hash or order of a key may depend on a collection that it holds.
             }
             loader.finish();
             return true;
@@ -141,20 +141,21 @@ final class PatchEntries {
         if (!loader.isAsStored() || absent.stream().anyMatch(slot -> slots.objects[slot] != null)) {
             throw declined("objects that differ from their stored form");
         }
-        register(whole);
+        register(wholeCount);
     }
 
     // ---- before any object changes
 
     private Object toChange(Object object) {
-        Object target = graph.toChange(object, returned);
+        Object target = patch.toChange(object, returned);
         copiesCollection |= target != object;
         changesSharedPart |= object.getClass().isArray() || table.keeper().sharesWithOthers(object);
         return target;
     }
 
     private boolean isRefilled(int slot) {
-        return slots.number(slot) <= last && !stored.typeOf(slot).descriptor.isFixed();
+        return slots.number(slot) <= highestOldNumber
+                && !stored.typeOf(slot).descriptor.isFixed();
     }
 
     /** Collects the {@link #changes}, and returns the remaining entries, which have whole objects. */
@@ -168,6 +169,7 @@ final class PatchEntries {
             if (type != DescriptorTable.CHANGES || (!body.atEnd() && in.bytes[body.at] == EditEntries.REVISION)) {
                 whole.putBytes(in.bytes, start, in.at - start);
             } else if (!body.atEnd()) {
+                // Plain changes by key have no byte for their kind, and are applied like STORED_KEYS.
                 byte kind = in.bytes[body.at] < EditEntries.EDITS ? EditEntries.STORED_KEYS : body.one();
                 takeChange(toChange(live(number)), number, kind, body, whole);
             }
@@ -199,7 +201,7 @@ final class PatchEntries {
     }
 
     private Object live(long number) {
-        Object object = graph.find(number);
+        Object object = patch.find(number);
         if (object == null) {
             throw declined("object " + number + ", which is not in memory,");
         }
@@ -207,14 +209,14 @@ final class PatchEntries {
     }
 
     /** Binds the slots of the objects that exist already. */
-    private void bind(int whole) {
+    private void bind(int wholeCount) {
         stored.onMissing(number -> {
             int slot = slots.of(number);
             loader.bindLive(slot, live(number));
             return slot;
         });
-        for (int slot = 0; slot < whole; slot++) {
-            if (slots.number(slot) > last) {
+        for (int slot = 0; slot < wholeCount; slot++) {
+            if (slots.number(slot) > highestOldNumber) {
                 stored.scan().object(stored, slot, stored::slot); // The loader expects that no slot is added later.
             } else {
                 bindKnown(slot);
@@ -225,7 +227,7 @@ final class PatchEntries {
     /** An immutable object may be written again without a change. It need not be in memory, unless it is used. */
     private void bindKnown(int slot) {
         Descriptor type = stored.typeOf(slot).descriptor;
-        if (type.isFixed() && graph.find(slots.number(slot)) == null) {
+        if (type.isFixed() && patch.find(slots.number(slot)) == null) {
             absent.set(slot);
             return;
         }
@@ -242,7 +244,7 @@ final class PatchEntries {
 
     private void change(Change change) {
         StateReader.Place place = reader.leave();
-        reader.enter(change.body.bytes, change.body.at, change.body.end, -1);
+        reader.enter(change.body.bytes, change.body.at, change.body.end, /* slotOfObject= */ -1);
         reader.begin(StoredClass.NONE);
         switch (change.kind) {
             case EditEntries.FIELDS -> changeFields(change.object);
@@ -280,17 +282,17 @@ final class PatchEntries {
     @SuppressWarnings("unchecked") // The keys and values are those that the collection has in the other process.
     private void changeKeys(Object collection) {
         while (!reader.atEnd()) {
-            boolean isThere = reader.bool();
+            boolean isPresent = reader.bool();
             boolean isPart = reader.bytes[reader.at] == Tag.OBJECT;
             Object key = isPart ? reader.takeReference() : checkedKey(collection, reader.takeReference());
             if (isPart && !MutableKeys.isFoundByIdentity(collection, Objects.requireNonNull(key))) {
                 throw declined("a key whose hash or order may have changed");
             }
-            if (collection instanceof Map<?, ?> map && isThere) {
+            if (collection instanceof Map<?, ?> map && isPresent) {
                 ((Map<@Nullable Object, @Nullable Object>) map).put(key, reader.takeReference());
             } else if (collection instanceof Map<?, ?> map) {
                 map.remove(key);
-            } else if (isThere) {
+            } else if (isPresent) {
                 ((Collection<@Nullable Object>) collection).add(key);
             } else {
                 ((Collection<?>) collection).remove(key);
@@ -302,11 +304,11 @@ final class PatchEntries {
     private void edit(Object collection) {
         Descriptor type = Serializers.of(collection).descriptor();
         int end = reader.end;
-        int unused = reader.four();
+        int unused = reader.four(); // The revision.
         while (!reader.atEnd()) {
             int editEnd = reader.count() + reader.at;
-            stored.scan().fields(type, reader, null);
-            unused = reader.count();
+            stored.scan().fields(type, reader, /* numbers= */ null);
+            unused = reader.count(); // The size after the edit.
             while (reader.at < editEnd) {
                 int index = reader.count();
                 int removed = reader.count();
@@ -355,21 +357,21 @@ final class PatchEntries {
     // ---- after the changes
 
     /** Makes the table treat the new and changed objects as saved. */
-    private void register(int whole) {
-        for (int slot = 0; slot < whole; slot++) {
+    private void register(int wholeCount) {
+        for (int slot = 0; slot < wholeCount; slot++) {
             Object object = slots.objects[slot];
             long number = slots.number(slot);
             table.histories().forget(number);
             if (object == null) {
-                table.numberBehind(number);
-            } else if (number > last) {
+                table.numberBehind(number); // Reserves the number.
+            } else if (number > highestOldNumber) {
                 table.put(object, number);
             }
         }
-        for (int slot = 0; slot < whole; slot++) {
+        for (int slot = 0; slot < wholeCount; slot++) {
             Object object = slots.objects[slot];
             if (object != null) {
-                table.expect(object);
+                table.expect(object); // Takes its current contents as the saved ones.
                 watch(object, slots.number(slot));
             }
         }
@@ -384,14 +386,14 @@ final class PatchEntries {
             }
             watch(each.object, each.number);
         }
-        table.letGo();
+        table.letGo(); // From now on, the table holds the new objects weakly.
     }
 
     /** Watches an object again. For an object that cannot report its writes, that means taking its fingerprint. */
     private void watch(Object object, long number) {
         table.watch(object, number);
-        boolean unused = table.isChanged(object, false);
-        graph.add(object);
+        boolean unused = table.isChanged(object, /* otherwise= */ false);
+        patch.add(object);
         changed.accept(object);
     }
 }

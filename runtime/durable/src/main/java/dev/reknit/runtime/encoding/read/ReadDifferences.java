@@ -30,21 +30,21 @@ import java.util.function.Consumer;
 
 /** Reports how the objects that a loader has read differ from the stored ones. Not thread-safe. */
 public final class ReadDifferences {
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
     private final Consumer<Difference> to;
 
     /** Creates an instance that passes its findings to a consumer, possibly more than once. */
-    public ReadDifferences(ObjectLoader graph, Consumer<Difference> to) {
-        this.graph = graph;
-        this.stored = graph.stored();
+    public ReadDifferences(ObjectLoader loader, Consumer<Difference> to) {
+        this.loader = loader;
+        this.stored = loader.stored();
         this.to = to;
     }
 
-    /** @param isReal whether constructors and {@link dev.reknit.AfterRecovery} methods have run */
-    void report(boolean isReal) {
-        stored.classes().forEach(each -> FieldDifferences.ofClass(each, graph.types(), to));
-        for (Field each : graph.constants) {
+    /** @param isRecovery whether constructors and {@link dev.reknit.AfterRecovery} methods have run */
+    void report(boolean isRecovery) {
+        stored.classes().forEach(each -> FieldDifferences.ofClass(each, loader.types(), to));
+        for (Field each : loader.constants) {
             if (!LibraryTypes.isKnown(each.getDeclaringClass())) {
                 to.accept(new Difference(
                         Effect.UNCHECKED,
@@ -59,7 +59,7 @@ public final class ReadDifferences {
             if (made == null || !Settling.concerns(made)) {
                 continue;
             }
-            if (!isReal
+            if (!isRecovery
                     && !typeArguments.containsKey(made.getClass())
                     && Settling.of(made.getClass()).hasCallbacks()) {
                 to.accept(new Difference(
@@ -67,23 +67,24 @@ public final class ReadDifferences {
             }
             Consumer<Object> reporter =
                     typeArguments.computeIfAbsent(made.getClass(), type -> TypeArguments.reporter(type, to));
-            if (!graph.isNew(i)) { // A rejection leaves incomplete objects.
+            if (!loader.isNew(i)) { // An object that is still new is incomplete, because the load has failed.
                 reporter.accept(made);
             }
-            if (graph.given.get(i) || (graph.isFromRecord(i) && (isReal || examined.add(stored.typeOf(i))))) {
-                boolean isStrict = isReal || graph.types().initializesAddedFields();
-                FieldDifferences.ofObject(stored.typeOf(i), graph.types(), made, graph.given.get(i), isStrict, to);
+            // Examine each object that a constructor has created. Of the others, a rehearsal examines one per class.
+            if (loader.given.get(i) || (loader.isFromRecord(i) && (isRecovery || examined.add(stored.typeOf(i))))) {
+                boolean isStrict = isRecovery || loader.types().initializesAddedFields();
+                FieldDifferences.ofObject(stored.typeOf(i), loader.types(), made, loader.given.get(i), isStrict, to);
             }
         }
     }
 
     /** Reports the differences after the real recovery of a durable class that is stored under a name. */
     public void reportRecovery(Class<?> type, String name) {
-        report(true);
-        if (!graph.collapsed.isEmpty()) {
-            to.accept(new Difference(Effect.UNREAD, name, describeCollapsed(graph.collapsed)));
+        report(/* isRecovery= */ true);
+        if (!loader.collapsed.isEmpty()) {
+            to.accept(new Difference(Effect.UNREAD, name, describeCollapsed(loader.collapsed)));
         }
-        for (String each : graph.skipped()) {
+        for (String each : loader.skipped()) {
             to.accept(new Difference(
                     Effect.UNREAD,
                     each,
@@ -91,14 +92,14 @@ public final class ReadDifferences {
                             + FinalFields.OR_RECOVER));
         }
         boolean recoversFinals = type.getAnnotation(Checkpointed.class).recoverFinals();
-        for (int slot : graph.given.stream().toArray()) {
+        for (int slot : loader.given.stream().toArray()) {
             Object holder = Objects.requireNonNull(stored.slots().objects[slot]);
             if (Settling.concerns(holder) && Form.of(stored.typeOf(slot).descriptor) == null) {
                 FinalFields.forEach(
-                        graph.serializer(stored.typeOf(slot)),
+                        loader.serializer(stored.typeOf(slot)),
                         stored.typeOf(slot),
                         stored.atFields(slot),
-                        graph,
+                        loader,
                         (field, saved, in) -> {
                             if (recoversFinals) {
                                 reportIfReplaced(field);
@@ -116,7 +117,7 @@ public final class ReadDifferences {
     }
 
     private void reportIfReplaced(Field field) {
-        if (field.getType().isArray() && graph.replaced().contains(name(field))) {
+        if (field.getType().isArray() && loader.replaced().contains(name(field))) {
             to.accept(
                     new Difference(
                             Effect.UNSET,
@@ -142,7 +143,7 @@ public final class ReadDifferences {
             return false;
         }
         try {
-            return !Verification.isSame(constructed, graph.read(number));
+            return !Verification.isSame(constructed, loader.read(number));
         } catch (StateReadException unreadable) {
             return true;
         }

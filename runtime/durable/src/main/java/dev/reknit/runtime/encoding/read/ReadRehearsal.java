@@ -51,7 +51,7 @@ public final class ReadRehearsal {
             "constructors",
             "They are assumed to put objects like the stored ones into final fields. SavedStore.assertRecovers tests that.");
 
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
     private final Consumer<Difference> to;
 
@@ -63,14 +63,14 @@ public final class ReadRehearsal {
 
     /** Creates a rehearsal that passes its findings to a consumer, possibly more than once. */
     public ReadRehearsal(StateTypes types, Consumer<Difference> to) {
-        this.graph = new ObjectLoader(types, this);
-        this.stored = graph.stored();
+        this.loader = new ObjectLoader(types, this);
+        this.stored = loader.stored();
         this.to = to;
     }
 
     /** Returns the loader, which takes the records. */
     public ObjectLoader loader() {
-        return graph;
+        return loader;
     }
 
     /**
@@ -81,15 +81,15 @@ public final class ReadRehearsal {
     public void fill(Object root, long number) {
         recoversFinals = root.getClass().getAnnotation(Checkpointed.class).recoverFinals();
         Object unused = ApplicationCode.run(() -> {
-            graph.prepare(root);
+            loader.prepare(root);
             int slot = stored.slot(number);
-            Serializer saved = graph.serializer(stored.typeOf(slot));
+            Serializer saved = loader.serializer(stored.typeOf(slot));
             FinalFields.checkRoot(
                     root, stored.typeOf(slot).descriptor, saved instanceof SaveableSerializer ? saved : null);
             isInFinals = true;
-            restore(slot, root, false);
+            restore(slot, root, /* isGenerated= */ false);
             isInFinals = false;
-            graph.finish();
+            loader.finish();
             afterContents.forEach(Runnable::run);
             return root;
         });
@@ -97,67 +97,68 @@ public final class ReadRehearsal {
 
     /** Restores the copy of another durable object that is embedded in this state. */
     void restoreOwner(int slot, Object blank) {
-        restore(slot, blank, false);
+        restore(slot, blank, /* isGenerated= */ false);
     }
 
+    /** @param isGenerated whether a {@linkplain AssignedFinals generated} final field leads to the object */
     private void restore(int slot, Object blank, boolean isGenerated) {
         StoredClass type = stored.typeOf(slot);
-        graph.bindGiven(slot, blank);
+        loader.bindConstructed(slot, blank);
         ByteInput fields = stored.input(slot);
-        FinalFields.forEach(graph.serializer(type), type, fields, graph, (field, saved, in) -> {
+        FinalFields.forEach(loader.serializer(type), type, fields, loader, (field, saved, in) -> {
             assign(field, blank, saved, in, isGenerated || AssignedFinals.isGenerated(field));
         });
-        StateReader.Place place = graph.enter(slot, slot);
-        graph.reader.begin(type);
-        graph.reader.skipFinalFields();
-        graph.loadLater(slot, place);
+        StateReader.Place place = loader.enter(slot, slot);
+        loader.reader.begin(type);
+        loader.reader.skipFinalFields();
+        loader.loadLater(slot, place);
     }
 
     private void assign(Field field, Object holder, Shape.Field saved, StateReader in, boolean isGenerated) {
-        boolean isAssigned = (recoversFinals || isGenerated) && !field.isAnnotationPresent(Key.class);
+        boolean getsSavedValue = (recoversFinals || isGenerated) && !field.isAnnotationPresent(Key.class);
         boolean isNull = saved.letter() == 'L' && in.bytes[in.at] == Tag.NULL;
         if (saved.letter() == 'L' && in.one() == Tag.OBJECT) {
-            assignObject(field, holder, saved, in.number(), isAssigned, isGenerated);
+            assignObject(field, holder, saved, in.number(), getsSavedValue, isGenerated);
             return;
         }
-        in.at -= saved.letter() == 'L' ? 1 : 0;
-        if (!isAssigned && !field.isAnnotationPresent(Key.class) && !(isNull && saved.isFinal())) {
+        in.at -= saved.letter() == 'L' ? 1 : 0; // Steps back over the tag.
+        if (!getsSavedValue && !field.isAnnotationPresent(Key.class) && !(isNull && saved.isFinal())) {
             reportConstructed(field, saved);
         }
         try {
             char letter = Conversion.letter(field.getType().descriptorString());
             RecoveredFinals.set(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
         } catch (StateReadException unreadable) {
-            // Otherwise recovery does not need the value. It is set here for the hashCode methods that may read it.
-            if (isAssigned || field.getType().isPrimitive()) {
+            // Fail only if recovery would read the value. Other values are set just for hashCode methods.
+            if (getsSavedValue || field.getType().isPrimitive()) {
                 throw unreadable;
             }
         }
     }
 
     private void assignObject(
-            Field field, Object holder, Shape.Field saved, long number, boolean isAssigned, boolean isGenerated) {
+            Field field, Object holder, Shape.Field saved, long number, boolean getsSavedValue, boolean isGenerated) {
         int slot = stored.slot(number);
-        Descriptor then = stored.typeOf(slot).descriptor;
-        boolean isMutable = new FixedParts(graph, null).leadsToChange(number);
-        if (!isMutable && !isAssigned && then.kind() != Kind.OBJECT && Form.of(then) != Form.RESOLVED) {
+        Descriptor savedType = stored.typeOf(slot).descriptor;
+        boolean isMutable = new FixedParts(loader, /* pairing= */ null).reachesMutable(number);
+        if (!isMutable && !getsSavedValue && savedType.kind() != Kind.OBJECT && Form.of(savedType) != Form.RESOLVED) {
             reportConstructed(field, saved);
             return;
         }
         to.accept(ASSUMPTION);
         substituteCollection(number);
         List<Long> parts = new ArrayList<>();
-        if (!isAssigned && Form.of(then) != Form.RESOLVED && !collectParts(number, parts)) {
-            parts.forEach(graph::object);
+        if (!getsSavedValue && Form.of(savedType) != Form.RESOLVED && !collectParts(number, parts)) {
+            parts.forEach(loader::object);
             return;
         }
         if (stored.slots().objects[slot] == null
-                && (isMutable || !isAssigned)
-                && graph.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven
+                && (isMutable || !getsSavedValue)
+                && loader.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven
                 && !woven.owns()) {
             restore(slot, Instances.blank(woven.type()), isGenerated);
         }
-        Object value = graph.object(number);
+        Object value = loader.object(number);
         if (!field.getType().isInstance(value) && isSameFamily(field.getType(), value)) {
             afterContents.add(() -> checkContents(field, value));
         } else {
@@ -178,21 +179,21 @@ public final class ReadRehearsal {
                 || type.descriptor.contents() == Contents.NONE) {
             return;
         }
-        StateReader in = new StateReader(graph);
+        StateReader in = new StateReader(loader);
         ByteInput fields = stored.input(slot);
-        in.enter(fields.bytes, fields.at, fields.end, -1);
+        in.enter(fields.bytes, fields.at, fields.end, /* slotOfObject= */ -1);
         try {
             for (Shape.Field each : type.fields().subList(0, type.finals)) {
                 if (each.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
                     in.at++;
-                    Serializer unused = graph.serializer(stored.typeOf(stored.slot(in.number())));
+                    Serializer unused = loader.serializer(stored.typeOf(stored.slot(in.number())));
                 } else {
                     Object unused = in.boxed(each.letter());
                 }
             }
         } catch (StateReadException unreadable) {
-            Class<?> saved = graph.serializer(type).type();
-            graph.refill(
+            Class<?> saved = loader.serializer(type).type();
+            loader.refill(
                     number,
                     Map.class.isAssignableFrom(saved)
                             ? new HashMap<>()
@@ -215,9 +216,9 @@ public final class ReadRehearsal {
             substituteCollection(number);
             return parts.add(number);
         }
-        if (ResolvedClass.of(type).serializer(graph.types()) instanceof UnknownSerializer) {
+        if (ResolvedClass.of(type).serializer(loader.types()) instanceof UnknownSerializer) {
             String name = type.descriptor.name();
-            if (new FixedParts(graph, null).leadsToChange(number)) {
+            if (new FixedParts(loader, /* pairing= */ null).reachesMutable(number)) {
                 to.accept(new Difference(
                         Effect.UNREAD,
                         name,
@@ -267,15 +268,15 @@ public final class ReadRehearsal {
         if (Set.class.isAssignableFrom(field.getType())
                 && saved instanceof Collection<?> all
                 && new HashSet<>(all).size() < all.size()) {
-            graph.collapsed.add(field.getType().getName());
+            loader.collapsed.add(field.getType().getName());
         }
     }
 
     /** Returns a substitute for a comparator or clock that only the constructor would supply; otherwise null. */
     @Nullable
     Object substitute(ConstructorValues.Name name) {
-        Class<?> owner = graph.types().named(name.owner());
-        if (!isInFinals && (owner == null || !graph.types().isRoot(owner.getName()))) {
+        Class<?> owner = loader.types().named(name.owner());
+        if (!isInFinals && (owner == null || !loader.types().isRoot(owner.getName()))) {
             return null;
         }
         to.accept(new Difference(
@@ -290,11 +291,11 @@ public final class ReadRehearsal {
         int slot = stored.slots().find(number);
         return slot < 0
                 ? null
-                : stored.slots().objects[slot] != null ? stored.slots().objects[slot] : graph.read(number);
+                : stored.slots().objects[slot] != null ? stored.slots().objects[slot] : loader.read(number);
     }
 
     /** Reports how the classes that have been read so far differ from the stored ones. */
     public void reportClasses() {
-        new ReadDifferences(graph, to).report(false);
+        new ReadDifferences(loader, to).report(/* isRecovery= */ false);
     }
 }

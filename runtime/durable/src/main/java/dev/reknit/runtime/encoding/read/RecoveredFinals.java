@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * may share them.
  */
 final class RecoveredFinals {
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
     private final StoredGraph stored;
     private final FixedParts fixed;
     private final List<Runnable> afterFinals;
@@ -73,12 +73,12 @@ final class RecoveredFinals {
     private final ConstructedCollections collections;
     private final Set<String> discarded = new TreeSet<>();
 
-    RecoveredFinals(ObjectLoader graph, FixedParts fixed, List<Runnable> afterFinals) {
-        this.graph = graph;
-        this.stored = graph.stored();
+    RecoveredFinals(ObjectLoader loader, FixedParts fixed, List<Runnable> afterFinals) {
+        this.loader = loader;
+        this.stored = loader.stored();
         this.fixed = fixed;
         this.afterFinals = afterFinals;
-        this.collections = new ConstructedCollections(graph, filled);
+        this.collections = new ConstructedCollections(loader, filled);
     }
 
     /** The assignment of a saved object to a final field. */
@@ -97,6 +97,7 @@ final class RecoveredFinals {
             this.constructed = Instances.get(field, holder);
         }
 
+        /** Matches the constructed object with the saved one, and fills the mutable objects behind or within it. */
         void pair() {
             int slot = stored.slot(number);
             if (constructed != null && constructed != stored.slots().objects[slot]) {
@@ -108,17 +109,17 @@ final class RecoveredFinals {
         }
 
         @Override
-        public void paired(long saved, Object there) {
+        public void paired(long saved, Object existing) {
             int slot = stored.slot(saved);
-            if (SaveableSerializer.isInjected(there)) {
+            if (SaveableSerializer.isInjected(existing)) {
                 return;
             }
-            if (canFill(slot, there)) {
-                graph.refill(saved, there);
+            if (canFill(slot, existing)) {
+                loader.refill(saved, existing);
                 hasFilledParts = true;
-            } else if (!fillBehindViews(slot, there)) {
-                fillParts(slot, there, this);
-                discard(field, there);
+            } else if (!fillBehindViews(slot, existing)) {
+                fillParts(slot, existing, this);
+                noteIfStateIsLost(field, existing);
             }
         }
 
@@ -130,8 +131,8 @@ final class RecoveredFinals {
         @Override
         public void run() {
             if (!isKept) {
-                replace(field, holder, graph.object(number));
-                if (hasFilledParts && hasCopied(constructed, graph.object(number))) {
+                replace(field, holder, loader.object(number));
+                if (hasFilledParts && hasCopied(constructed, loader.object(number))) {
                     copying.add(this);
                 }
             }
@@ -139,9 +140,9 @@ final class RecoveredFinals {
 
         /** Puts the constructed record back if it equals the saved one, since only it holds the filled objects. */
         void keepIfEqual() {
-            if (constructed != null && Verification.isSame(constructed, graph.object(number))) {
+            if (constructed != null && Verification.isSame(constructed, loader.object(number))) {
                 set(field, holder, constructed);
-                graph.outdated();
+                loader.outdated();
             } else {
                 discarded.add(name(field));
             }
@@ -156,31 +157,31 @@ final class RecoveredFinals {
     }
 
     /** Fills a collection around which the code has added, removed or exchanged a view. Returns false if it cannot. */
-    private boolean fillBehindViews(int slot, Object there) {
+    private boolean fillBehindViews(int slot, Object existing) {
         int saved = collections.backing(slot);
-        Object backing = ConstructedCollections.backing(there);
-        if ((saved == slot && backing == there) || !canFill(saved, backing)) {
+        Object backing = ConstructedCollections.backing(existing);
+        if ((saved == slot && backing == existing) || !canFill(saved, backing)) {
             return false;
         }
-        graph.refill(stored.slots().number(saved), backing);
-        graph.outdated(); // No checkpoint has the constructed view.
+        loader.refill(stored.slots().number(saved), backing);
+        loader.outdated(); // No checkpoint has the constructed view.
         return true;
     }
 
     /** Fills the mutable objects within an immutable one, so that its replacement holds the same objects. */
     private void fillParts(int saved, Object constructed, Assignment assignment) {
         int slot = collections.backing(saved);
-        Object there = ConstructedCollections.backing(constructed);
+        Object existing = ConstructedCollections.backing(constructed);
         StoredClass type = stored.typeOf(slot);
         if (type.descriptor.isFixed()
                 && type.descriptor.kind() != Kind.OBJECT
                 && stored.slots().objects[slot] == null
-                && fixed.leadsToChange(stored.slots().number(slot))) {
-            Serializer today = graph.formNow(slot, there);
-            if ((today == graph.serializer(type) && today.shown(there) == null)
-                    || (today instanceof ImmutableCollectionSerializers
-                            && today.descriptor().contents() == type.descriptor.contents())) {
-                new FixedParts(graph, assignment).refill(slot, there);
+                && fixed.reachesMutable(stored.slots().number(slot))) {
+            Serializer current = loader.serializerFor(slot, existing);
+            if ((current == loader.serializer(type) && current.shown(existing) == null)
+                    || (current instanceof ImmutableCollectionSerializers
+                            && current.descriptor().contents() == type.descriptor.contents())) {
+                new FixedParts(loader, assignment).refill(slot, existing);
             }
         }
     }
@@ -212,7 +213,7 @@ final class RecoveredFinals {
         return List.copyOf(discarded);
     }
 
-    private void discard(Field field, Object constructed) {
+    private void noteIfStateIsLost(Field field, Object constructed) {
         if (isMutable(constructed, Collections.newSetFromMap(new IdentityHashMap<>(1)))) {
             discarded.add(name(field));
         }
@@ -220,26 +221,26 @@ final class RecoveredFinals {
 
     /** Returns whether an object is mutable state, or has final fields that lead to such state which is not filled. */
     private boolean isMutable(Object constructed, Set<Object> seen) {
-        Object there = ConstructedCollections.backing(constructed);
-        Serializer serializer = Serializers.of(there.getClass());
+        Object existing = ConstructedCollections.backing(constructed);
+        Serializer serializer = Serializers.of(existing.getClass());
         Descriptor type = serializer.descriptor();
-        // An object that is read through a proxy is replaced by every recovery, also without the attribute.
+        // An object that is created by readResolve is replaced by every recovery, also without recoverFinals.
         if (type.kind().inline
                 || Form.isEager(type)
                 || serializer instanceof RefusedSerializer
-                || SaveableSerializer.isOwner(there)
-                || SaveableSerializer.isInjected(there)
-                || !seen.add(there)) {
+                || SaveableSerializer.isOwner(existing)
+                || SaveableSerializer.isInjected(existing)
+                || !seen.add(existing)) {
             return false;
         }
-        if (!type.isFixed() || serializer.shown(there) != null) {
-            return !there.getClass().isArray() || Array.getLength(there) > 0;
+        if (!type.isFixed() || serializer.shown(existing) != null) {
+            return !existing.getClass().isArray() || Array.getLength(existing) > 0;
         }
         boolean hasFields = serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer;
         for (int i = 0; hasFields && type.kind() == Kind.OBJECT && i < type.finals(); i++) {
-            Object part = Instances.get(serializer.field(i), there);
+            Object part = Instances.get(serializer.field(i), existing);
             if (part != null && !filled.contains(part) && isMutable(part, seen)) {
-                return ConstantSerializer.ofConstant(there) == null;
+                return ConstantSerializer.ofConstant(existing) == null;
             }
         }
         return false;
@@ -249,8 +250,8 @@ final class RecoveredFinals {
         return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 
-    void filled(Object there) {
-        filled.add(there);
+    void filled(Object existing) {
+        filled.add(existing);
     }
 
     /** Assigns one field, now or once all constructed objects have been paired. The input is at the saved value. */
@@ -294,7 +295,7 @@ final class RecoveredFinals {
             return type.descriptor.name().equals(Object.class.getName());
         }
         if (!constructed.getClass().isAnnotationPresent(Checkpointed.class)
-                || !graph.serializer(type).type().isInstance(constructed)) {
+                || !loader.serializer(type).type().isInstance(constructed)) {
             return false;
         }
         // A durable object has no identity until its constructor returns, and a lookup would construct it again.
@@ -328,7 +329,7 @@ final class RecoveredFinals {
             return;
         }
         if (constructed != null && !field.getType().isPrimitive()) {
-            discard(field, constructed);
+            noteIfStateIsLost(field, constructed);
             if (recovered != null
                     && constructed.getClass() == recovered.getClass()
                     && !Serializers.isInline(recovered)
@@ -365,50 +366,52 @@ final class RecoveredFinals {
     }
 
     /** Returns whether a constructed object is not filled: the saved one will take its place, or it is a lock. */
-    boolean isReplaced(int slot, @Nullable Object there) {
-        return (there != null && there.getClass() == Object.class) || (assigned.get(slot) && !canFill(slot, there));
+    boolean isReplaced(int slot, @Nullable Object existing) {
+        return (existing != null && existing.getClass() == Object.class)
+                || (assigned.get(slot) && !canFill(slot, existing));
     }
 
-    private boolean canFill(int slot, @Nullable Object there) {
+    private boolean canFill(int slot, @Nullable Object existing) {
         Object bound = stored.slots().objects[slot];
-        if (there == null || bound != null) {
-            return there != null && bound == there;
+        if (existing == null || bound != null) {
+            return existing != null && bound == existing;
         }
-        if (SaveableSerializer.isOwner(there)) {
+        if (SaveableSerializer.isOwner(existing)) {
             return true; // An earlier version has saved a copy of that durable object.
         }
         Descriptor saved = stored.typeOf(slot).descriptor;
-        Serializer today = graph.formNow(slot, there);
-        if (filled.contains(there) || today instanceof RefusedSerializer) {
+        Serializer current = loader.serializerFor(slot, existing);
+        if (filled.contains(existing) || current instanceof RefusedSerializer) {
             return false;
         }
-        if (ConstructedCollections.isPlain(today) || today.descriptor().name().equals(Descriptor.AS_LIST)) {
-            return collections.canTake(slot, there, today);
+        if (ConstructedCollections.isPlain(current)
+                || current.descriptor().name().equals(Descriptor.AS_LIST)) {
+            return collections.canTake(slot, existing, current);
         }
-        if (!isAlike(slot, there, today)) {
+        if (!isAlike(slot, existing, current)) {
             return false;
         }
-        if (there.getClass().isArray()) {
-            return stored.atFields(slot).signedInt() == Array.getLength(there);
+        if (existing.getClass().isArray()) {
+            return stored.atFields(slot).signedInt() == Array.getLength(existing);
         }
         if (!saved.isFixed() || (saved.fields().isEmpty() && saved.contents() == Contents.NONE)) {
             return true;
         }
         return saved.kind() == Kind.OBJECT
-                ? fixed.leadsToChange(stored.slots().number(slot)) && ConstantSerializer.ofConstant(there) == null
-                : canFillBehind(slot, today.shown(there));
+                ? fixed.reachesMutable(stored.slots().number(slot)) && ConstantSerializer.ofConstant(existing) == null
+                : canFillBehind(slot, current.shown(existing));
     }
 
     /** Returns whether an object has the class of the saved one and, if it is an atomic array, its length. */
-    private boolean isAlike(int slot, Object there, Serializer today) {
+    private boolean isAlike(int slot, Object existing, Serializer current) {
         Descriptor saved = stored.typeOf(slot).descriptor;
-        Serializer then = graph.serializer(stored.typeOf(slot));
-        return today.fillsLater()
-                && then.fillsLater()
+        Serializer savedWith = loader.serializer(stored.typeOf(slot));
+        return current.fillsLater()
+                && savedWith.fillsLater()
                 && !Form.isEager(saved)
-                && FinalFields.fits(today, saved, then instanceof SaveableSerializer ? then : null)
-                && today.descriptor().name().equals(then.descriptor().name())
-                && FinalFields.isSameKind(graph, slot, there, today);
+                && FinalFields.fits(current, saved, savedWith instanceof SaveableSerializer ? savedWith : null)
+                && current.descriptor().name().equals(savedWith.descriptor().name())
+                && FinalFields.isSameKind(loader, slot, existing, current);
     }
 
     /** Returns whether the collection behind a constructed view can be filled with the one behind the saved view. */

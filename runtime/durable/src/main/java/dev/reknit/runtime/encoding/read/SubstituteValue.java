@@ -18,7 +18,7 @@ final class SubstituteValue extends Clock implements Comparator<Object> {
 
     @Override
     public int compare(Object one, Object other) {
-        int earlier = rank(other);
+        int earlier = rank(other); // Ranked first, so that it sorts first if both keys are new.
         return Integer.compare(rank(one), earlier);
     }
 

@@ -37,6 +37,7 @@ final class UnknownParts {
     private final BitSet decided = new BitSet(0);
     private final BitSet unknown = new BitSet(0);
 
+    /** @param canResolve tests whether a comparator or clock that is saved by name can be found */
     UnknownParts(StoredGraph stored, StateTypes types, BiPredicate<StoredClass, ByteInput> canResolve) {
         this.canResolve = canResolve;
         this.stored = stored;
@@ -64,7 +65,7 @@ final class UnknownParts {
     }
 
     /**
-     * Visits all objects reachable from a slot, and then propagates the mark of each object that cannot be created to
+     * Visits all objects reachable from a slot, and then spreads the result from each object that cannot be created to
      * the objects that refer to it.
      */
     private void decide(int start) {
@@ -95,6 +96,7 @@ final class UnknownParts {
         }
     }
 
+    /** Examines one object and its inline values. Adds the slots of its references to {@code targets}. */
     private boolean isUnknown(int slot, List<Integer> targets) {
         Object made = stored.slots().objects[slot];
         if (made != null) {
@@ -112,6 +114,7 @@ final class UnknownParts {
         }
         for (StoredGraph.Piece each : stored.pieces(slot)) {
             for (ByteInput more = stored.input(each); !more.atEnd() && !any; ) {
+                // A change by key begins with a flag: true for a put, false for a removal.
                 boolean hasValue =
                         each.kind() == DescriptorTable.CHANGES && more.bool() && contents == Contents.ENTRIES;
                 any = isUnknownReference(more, targets) || (hasValue && isUnknownReference(more, targets));
@@ -138,13 +141,13 @@ final class UnknownParts {
             return !canResolve.test(type, in);
         }
         for (int left = type.descriptor.kind() == Kind.CODEC ? in.countOfWhatIsLeft() : 0; left > 0; left--) {
-            stored.scan().skip('L', in, null);
+            stored.scan().skip('L', in, /* numbers= */ null);
         }
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         for (int i = 0; i < type.fields().size(); i++) {
             char letter = type.fields().get(i).letter();
             if (letter != 'L' || (mapping != null && Arrays.binarySearch(mapping.unknown(), i) >= 0)) {
-                stored.scan().skip(letter, in, null);
+                stored.scan().skip(letter, in, /* numbers= */ null);
             } else if (isUnknownReference(in, targets)) {
                 return true;
             }

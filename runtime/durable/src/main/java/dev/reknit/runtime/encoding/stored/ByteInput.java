@@ -47,6 +47,7 @@ public class ByteInput {
         return from;
     }
 
+    /** Reads one byte. Likewise, {@link #two}, {@link #four} and {@link #eight} read that many. */
     public byte one() {
         if (at >= end) {
             throw damaged("it ends too early");
@@ -94,6 +95,7 @@ public class ByteInput {
         return value | (long) one() << 56;
     }
 
+    /** Reads a {@link #number} in zigzag encoding, which has the sign in its lowest bit. */
     public long signedNumber() {
         long value = number();
         return value >>> 1 ^ -(value & 1);

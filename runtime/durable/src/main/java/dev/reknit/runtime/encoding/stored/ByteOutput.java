@@ -42,7 +42,7 @@ public class ByteOutput {
     }
 
     public void putLong(long value) {
-        putNumber(value << 1 ^ value >> 63);
+        putNumber(value << 1 ^ value >> 63); // Zigzag encoding keeps small negative values short.
     }
 
     public void putFloat(float value) {
@@ -75,9 +75,9 @@ public class ByteOutput {
     protected void putTagged(int tag, long value) {
         ensure(1 + MAX_NUMBER_BYTES);
         byte[] to = bytes;
-        int place = at;
-        to[place] = (byte) tag;
-        at = write(value, to, place + 1);
+        int offset = at;
+        to[offset] = (byte) tag;
+        at = write(value, to, offset + 1);
     }
 
     /**
@@ -88,9 +88,9 @@ public class ByteOutput {
     public int putHead(long number, int type) {
         ensure(2 * MAX_NUMBER_BYTES + 1);
         byte[] to = bytes;
-        int place = write(type, to, write(number, to, at));
-        at = place + 1;
-        return place;
+        int offset = write(type, to, write(number, to, at));
+        at = offset + 1;
+        return offset;
     }
 
     /** Writes a number into an array that has enough space, and returns the offset after it. */
@@ -113,23 +113,22 @@ public class ByteOutput {
     }
 
     private static int writeLong(long value, byte[] to, int from) {
-        int place = from;
+        int offset = from;
         long rest = value;
         for (int i = 0; i < 8; i++) {
             if ((rest & ~0x7fL) == 0) {
-                to[place] = (byte) rest;
-                return place + 1;
+                to[offset] = (byte) rest;
+                return offset + 1;
             }
-            to[place++] = (byte) (rest | 0x80);
+            to[offset++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        to[place] = (byte) rest;
-        return place + 1;
+        to[offset] = (byte) rest;
+        return offset + 1;
     }
 
-    @SuppressWarnings("deprecation")
-    public // The method copies the low byte of each character, which is exact for Latin-1.
-    void putText(String text) {
+    @SuppressWarnings("deprecation") // getBytes copies the low byte of each character, which is exact for Latin-1.
+    public void putText(String text) {
         if (!isLatin(text)) {
             putWide(text);
             return;
@@ -138,9 +137,9 @@ public class ByteOutput {
         ensure(length + MAX_NUMBER_BYTES + 1);
         byte[] to = bytes;
         to[at] = Tag.LATIN;
-        int place = write(length, to, at + 1);
-        text.getBytes(0, length, to, place);
-        at = place + length;
+        int offset = write(length, to, at + 1);
+        text.getBytes(0, length, to, offset);
+        at = offset + length;
     }
 
     /**
@@ -201,10 +200,11 @@ public class ByteOutput {
 
     /** Appends already encoded bytes. */
     public void putBytes(byte[] from, int start, int length) {
-        int place = room(length);
-        System.arraycopy(from, start, bytes, place, length);
+        int offset = room(length);
+        System.arraycopy(from, start, bytes, offset, length);
     }
 
+    /** Sets the action by which {@link #between} ends a record that has reached a size. */
     void cutAt(int size, Runnable action) {
         cutAt = size;
         cut = action;
@@ -250,6 +250,7 @@ public class ByteOutput {
         return at;
     }
 
+    /** Discards the bytes after a length. */
     public void cutTo(int length) {
         at = length;
     }

@@ -20,6 +20,7 @@ public enum Contents {
 
     public static final Contents[] ALL = values();
 
+    /** The JVM's descriptor letter for the type of an element. */
     public final char letter;
 
     /** How many bytes an element of a primitive type takes; 0 for references. */

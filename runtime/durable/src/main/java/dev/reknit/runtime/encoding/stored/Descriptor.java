@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param levels the shapes of the class and its superclasses, the topmost first; never empty
  * @param contents the kind of data that follows the fields
- * @param version the version of the codec; otherwise 0
+ * @param version the version of the codec, or the code of a library object's serialized {@link Form}; otherwise 0
  * @param constants the names of an enum's constants, by ordinal; otherwise empty
  * @param fields the fields of all levels in written order: the final ones of each level, then the others
  */
@@ -21,10 +21,10 @@ public record Descriptor(
         List<String> constants,
         List<Shape.Field> fields) {
 
-    /** The stored name of {@code Arrays.asList} lists, the only collections without a size whose elements can change. */
+    /** The stored name of {@code Arrays.asList} lists, which are the only mutable collections that store no size. */
     public static final String AS_LIST = "java.util.Arrays.asList";
 
-    /** The stored name of a comparator or clock that is saved by the field that a constructor has assigned it to. */
+    /** The stored name of a comparator or clock that is saved as the name of the field that a constructor sets. */
     public static final String CONSTRUCTOR_VALUE = "dev.reknit.runtime.encoding.ConstructorValues";
 
     public Descriptor(Kind kind, List<Shape> levels, Contents contents, int version, List<String> constants) {
@@ -62,10 +62,10 @@ public record Descriptor(
 
     private static List<Shape.Field> inOrder(List<Shape> levels) {
         List<Shape.Field> fields = new ArrayList<>();
-        for (boolean first : new boolean[] {true, false}) {
+        for (boolean finalOnes : new boolean[] {true, false}) {
             for (Shape level : levels) {
                 for (Shape.Field each : level.fields()) {
-                    if (each.isFinal() == first) {
+                    if (each.isFinal() == finalOnes) {
                         fields.add(each);
                     }
                 }

@@ -19,6 +19,7 @@ public class DescriptorTable {
     /** A marker in place of a class number: the entry has changes to an object that was written earlier. */
     public static final int CHANGES = 1;
 
+    /** The number of the first class. */
     public static final int FIRST = 2;
 
     @GuardedBy("this")

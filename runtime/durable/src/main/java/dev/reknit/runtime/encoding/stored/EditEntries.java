@@ -28,6 +28,7 @@ public final class EditEntries {
         output.end();
     }
 
+    /** Begins an entry with its kind and a revision: a version of the collection, which each edit increments. */
     public static void begin(long number, byte kind, int revision, RecordOutput output) {
         output.begin(number, DescriptorTable.CHANGES);
         ByteOutput to = output.writer();

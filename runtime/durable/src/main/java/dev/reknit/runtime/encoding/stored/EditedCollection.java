@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A collection or array of a {@link StoredGraph} that has {@link EditEntries}. Applies each edit once, in order. */
 final class EditedCollection {
     private final long number;
+    /** The version of the <i>body</i>, the encoded fields and elements. Each edit adds 1. Null if unknown. */
     private @Nullable Integer revision;
 
     /** The edited body; null while the graph has the current body. */
@@ -47,7 +48,7 @@ final class EditedCollection {
         int next = first;
         for (; !in.atEnd(); next++) {
             int from = in.skip(in.count());
-            if (next == current) {
+            if (next == current) { // An entry may repeat edits that the body already has.
                 to.apply(Arrays.copyOfRange(in.bytes, from, in.at), observer);
                 current++;
             }
@@ -70,6 +71,7 @@ final class EditedCollection {
             return first;
         }
         int checksum = PieceTable.firstRevision(body.body());
+        // The counted revision applies only if it is within the entry's range of revisions, which may wrap around.
         return checksum != first
                         && revision != null
                         && Integer.compareUnsigned(revision - first, countEdits(edits)) <= 0

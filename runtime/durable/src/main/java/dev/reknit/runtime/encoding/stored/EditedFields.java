@@ -35,7 +35,7 @@ final class EditedFields {
         ByteArrayOutputStream result = new ByteArrayOutputStream(body.left());
         for (int i = 0; i < type.fields().size(); i++) {
             int from = body.at;
-            scan.skip(type.fields().get(i).letter(), body, null);
+            scan.skip(type.fields().get(i).letter(), body, /* numbers= */ null);
             byte[] changed = byIndex.get(i);
             if (changed == null) {
                 result.write(body.bytes, from, body.at - from);

@@ -35,9 +35,9 @@ public final class ElementBlock {
         int[] found = {in.at, 0};
         int last = 0;
         while (!in.atEnd()) {
-            scan.skip('L', in, null);
+            scan.skip('L', in, /* numbers= */ null);
             if (contents == Contents.ENTRIES) {
-                scan.skip('L', in, null);
+                scan.skip('L', in, /* numbers= */ null);
             }
             if (++last == found.length) {
                 found = Arrays.copyOf(found, 2 * last);

@@ -19,19 +19,20 @@ public final class KeyFold {
         ByteInput in = stored.input(slot);
         List<Piece> pieces = stored.pieces(slot);
         Descriptor type = stored.typeOf(slot).descriptor;
-        boolean entries = type.contents() == Contents.ENTRIES;
-        Map<ByteBuffer, Change> changes = changes(pieces, entries);
-        long put = changes.values().stream().filter(Change::there).count();
-        to.putInt((int) Math.min(Integer.MAX_VALUE, in.signedInt() + put));
+        boolean isMap = type.contents() == Contents.ENTRIES;
+        Map<ByteBuffer, Change> changes = changes(pieces, isMap);
+        long putCount = changes.values().stream().filter(Change::there).count();
+        // The first field is the expected size. It only sizes the table, so removals need not be subtracted.
+        to.putInt((int) Math.min(Integer.MAX_VALUE, in.signedInt() + putCount));
         int fields = in.at;
         for (Shape.Field each : type.fields().subList(1, type.fields().size())) {
-            stored.scan().skip(each.letter(), in, null);
+            stored.scan().skip(each.letter(), in, /* numbers= */ null);
         }
         to.putBytes(in.bytes, fields, in.at - fields);
-        copyUnchanged(in, changes, entries, to);
+        copyUnchanged(in, changes, isMap, to);
         for (Piece each : pieces) {
             if (each.kind() == DescriptorTable.MORE) {
-                copyUnchanged(stored.input(each), changes, entries, to);
+                copyUnchanged(stored.input(each), changes, isMap, to);
             }
         }
         for (Change each : changes.values()) {
@@ -45,7 +46,7 @@ public final class KeyFold {
     /** The last change of a key: whether the key is present, and if so, the bytes of the key and value. */
     private record Change(boolean there, byte[] bytes, int from, int to) {}
 
-    private Map<ByteBuffer, Change> changes(List<Piece> pieces, boolean entries) {
+    private Map<ByteBuffer, Change> changes(List<Piece> pieces, boolean isMap) {
         Map<ByteBuffer, Change> changes = new LinkedHashMap<>();
         for (Piece each : pieces) {
             ByteInput in = stored.input(each);
@@ -53,7 +54,7 @@ public final class KeyFold {
                 boolean there = in.bool();
                 int from = in.at;
                 ByteBuffer key = stored.scan().reference(in);
-                if (there && entries) {
+                if (there && isMap) {
                     stored.scan().reference(in);
                 }
                 changes.put(key, new Change(there, in.bytes, from, in.at));
@@ -62,11 +63,11 @@ public final class KeyFold {
         return changes;
     }
 
-    private void copyUnchanged(ByteInput in, Map<ByteBuffer, Change> changes, boolean entries, ByteOutput to) {
+    private void copyUnchanged(ByteInput in, Map<ByteBuffer, Change> changes, boolean isMap, ByteOutput to) {
         while (!in.atEnd()) {
             int from = in.at;
             ByteBuffer key = stored.scan().reference(in);
-            if (entries) {
+            if (isMap) {
                 stored.scan().reference(in);
             }
             if (!changes.containsKey(key)) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * is written as further contents of an object that does not exist, so every reader reserves its number.
  *
  * @param number a number above all that have been assigned
- * @param uniqueSince a position of the journal; all states from there on mean the same object by the same number
+ * @param uniqueSince a position of the journal; from there on, a number denotes the same object in all states
  */
 public record Numbering(long number, long uniqueSince) {
     public void write(RecordOutput output) {
@@ -22,6 +22,7 @@ public record Numbering(long number, long uniqueSince) {
     public static @Nullable Numbering of(StoredGraph graph) {
         Slots slots = graph.slots();
         for (int slot = slots.count() - 1; slot >= 0; slot--) {
+            // Class 0 means that no object is stored under the slot's number.
             StoredGraph.Piece entry = slots.classes[slot] == 0 ? graph.firstPiece(slot) : null;
             if (entry != null && entry.kind() == DescriptorTable.MORE) {
                 return new Numbering(slots.number(slot), graph.input(entry).signedNumber());

@@ -32,6 +32,7 @@ public final class PieceTable {
 
     private byte[] fields = {};
     private @Nullable Piece root;
+    /** The approximate heap that the edits in the tree take; 0 if {@link #body} is up to date. */
     private long editBytes;
 
     /** Receives each splice before it is applied. */
@@ -66,11 +67,11 @@ public final class PieceTable {
     public void apply(byte[] edit, @Nullable Observer observer) {
         ElementBlock all = index();
         ByteInput in = new ByteInput(edit, 0, edit.length);
-        scan.fields(type, in, null);
+        scan.fields(type, in, /* numbers= */ null);
         fields = Arrays.copyOf(edit, in.at);
         int size = in.count();
         if (!Arrays.equals(fields, 0, fields.length, body, 0, all.offset(0))) {
-            editBytes++;
+            editBytes++; // The fields have changed, so the body is out of date even without a splice.
         }
         while (!in.atEnd()) {
             splice(in, all, observer);
@@ -99,6 +100,7 @@ public final class PieceTable {
             observer.splice(
                     index, new ByteInput(old.toByteArray(), 0, old.size()), new ByteInput(in.bytes, from, in.at));
         }
+        // Primitives that replace equally many others are overwritten in place.
         if (editBytes == 0 && all.width > 0 && in.at - from == removed * all.width) {
             System.arraycopy(in.bytes, from, body, all.offset(index), in.at - from);
             return;
@@ -149,7 +151,7 @@ public final class PieceTable {
         ElementBlock all = block;
         if (all == null) {
             ByteInput in = new ByteInput(body, 0, body.length);
-            scan.fields(type, in, null);
+            scan.fields(type, in, /* numbers= */ null);
             all = new ElementBlock(in, type.contents(), scan);
             root = piece(all, 0, all.count);
             block = all;
@@ -205,7 +207,7 @@ public final class PieceTable {
             return block.offset(end) - block.offset(from);
         }
 
-        Piece between(@Nullable Piece before, @Nullable Piece after) {
+        Piece setChildren(@Nullable Piece before, @Nullable Piece after) {
             left = before;
             right = after;
             pieces = (before == null ? 0 : before.pieces) + 1 + (after == null ? 0 : after.pieces);
@@ -218,7 +220,7 @@ public final class PieceTable {
     private record Halves(@Nullable Piece left, @Nullable Piece right) {}
 
     private static @Nullable Piece piece(ElementBlock block, int from, int end) {
-        return from == end ? null : new Piece(block, from, end).between(null, null);
+        return from == end ? null : new Piece(block, from, end).setChildren(null, null);
     }
 
     private static int size(@Nullable Piece tree) {
@@ -236,11 +238,11 @@ public final class PieceTable {
         int within = index - size(tree.left);
         if (within <= 0) {
             Halves halves = split(tree.left, index);
-            return new Halves(halves.left, tree.between(halves.right, tree.right));
+            return new Halves(halves.left, tree.setChildren(halves.right, tree.right));
         }
         if (within >= tree.end - tree.from) {
             Halves halves = split(tree.right, within - (tree.end - tree.from));
-            return new Halves(tree.between(tree.left, halves.left), halves.right);
+            return new Halves(tree.setChildren(tree.left, halves.left), halves.right);
         }
         return new Halves(
                 join(tree.left, piece(tree.block, tree.from, tree.from + within)),
@@ -252,7 +254,7 @@ public final class PieceTable {
             return left == null ? right : left;
         }
         return ThreadLocalRandom.current().nextInt(left.pieces + right.pieces) < left.pieces
-                ? left.between(left.left, join(left.right, right))
-                : right.between(join(left, right.left), right.right);
+                ? left.setChildren(left.left, join(left.right, right))
+                : right.setChildren(join(left, right.left), right.right);
     }
 }

@@ -19,7 +19,7 @@ public final class RecordOutput {
      * The maximum length of a record. A value that cannot be split, such as a long string, spans several records of
      * this length.
      */
-    private static final int LONGEST = 1 << 20;
+    private static final int MAX_LENGTH = 1 << 20;
 
     private final DescriptorTable table;
     private final RecordSink sink;
@@ -33,12 +33,13 @@ public final class RecordOutput {
     /** The entry type that continues the object in the next record, if this record becomes too long. */
     private int rest;
 
+    /** The offset of the byte reserved for the length of the current entry. The entry's <i>body</i> follows it. */
     private int lengthAt;
 
     /** The number of bytes of the object's body that are in earlier records. */
     private long cutBytes;
 
-    /** The parts of the current object's body that are in earlier records, if the body is being copied. */
+    /** The chunks of the current object's body that are in earlier records, if the body is being copied. */
     private final List<byte[]> copied = new ArrayList<>();
 
     /** How many more bytes may be copied; negative if there is no copy. */
@@ -70,12 +71,12 @@ public final class RecordOutput {
      *
      * @param type the number of the object's class, or an entry type of {@link DescriptorTable}
      */
-    public void begin(long itsNumber, int type) {
-        number = itsNumber;
+    public void begin(long objectNumber, int type) {
+        number = objectNumber;
         cutBytes = 0;
         rest = type == DescriptorTable.CHANGES ? type : DescriptorTable.MORE;
         to.references(0);
-        lengthAt = to.putHead(itsNumber, type);
+        lengthAt = to.putHead(objectNumber, type);
     }
 
     /** Returns the length of the current object's body, before {@link #end}. */
@@ -98,7 +99,7 @@ public final class RecordOutput {
     /** Returns the copy of the body, before {@link #end}; null if there is none, or it is below the given length. */
     public byte @Nullable [] takeCopy(int minBytes) {
         if (!copied.isEmpty() || to.length() - lengthAt > minBytes) {
-            copyPart();
+            copyChunk();
         }
         copyLimit = -1;
         if (copied.size() <= 1) {
@@ -111,7 +112,7 @@ public final class RecordOutput {
         return body.capacity() < minBytes ? null : body.array();
     }
 
-    private void copyPart() {
+    private void copyChunk() {
         copyLimit -= to.length() - lengthAt - 1;
         if (copyLimit < 0) {
             copied.clear();
@@ -133,8 +134,9 @@ public final class RecordOutput {
         }
     }
 
+    /** Ends the record within an object, and continues that object in the next record. */
     private void cut() {
-        copyPart();
+        copyChunk();
         long length = bodyLength();
         int references = to.references();
         to.putLengthAt(lengthAt);
@@ -155,8 +157,8 @@ public final class RecordOutput {
         }
         if (to.length() > 0) {
             int from = 0;
-            for (; to.length() - from > LONGEST; from += LONGEST) {
-                sink.record(RecordSink.BEGINNING, Arrays.copyOfRange(to.bytes(), from, from + LONGEST), LONGEST);
+            for (; to.length() - from > MAX_LENGTH; from += MAX_LENGTH) {
+                sink.record(RecordSink.BEGINNING, Arrays.copyOfRange(to.bytes(), from, from + MAX_LENGTH), MAX_LENGTH);
             }
             byte[] rest = from == 0 ? to.bytes() : Arrays.copyOfRange(to.bytes(), from, to.length());
             sink.record(RecordSink.OBJECTS, rest, to.length() - from);

@@ -12,7 +12,7 @@ public final class Scan {
     private final IntFunction<StoredClass> classes;
     private int depth;
 
-    /** Whether a comparator or clock of a constructor has been skipped since this flag was cleared. */
+    /** Whether a {@link Descriptor#CONSTRUCTOR_VALUE} has been skipped since this flag was cleared. */
     private boolean hasConstructorValue;
 
     public Scan(IntFunction<StoredClass> classes) {
@@ -68,7 +68,7 @@ public final class Scan {
             case Tag.WIDE -> {
                 int length = in.countOfWhatIsLeft();
                 in.skip(length);
-                in.skip(length);
+                in.skip(length); // Two bytes per character; doubling the length could overflow.
             }
             case Tag.BYTE -> in.skip(1);
             case Tag.SHORT, Tag.CHAR -> in.skip(Short.BYTES);
@@ -153,7 +153,7 @@ public final class Scan {
         contents(type.descriptor, in, numbers);
         for (StoredGraph.Piece each : graph.pieces(slot)) {
             if (each.kind() == DescriptorTable.CHANGES) {
-                entries(type.descriptor, true, graph.input(each), numbers, numbers);
+                entries(type.descriptor, /* changes= */ true, graph.input(each), numbers, numbers);
             } else {
                 contents(type.descriptor, graph.input(each), numbers);
             }
@@ -168,9 +168,9 @@ public final class Scan {
     private void entries(
             Descriptor type, boolean changes, ByteInput in, LongConsumer keys, @Nullable LongConsumer values) {
         while (!in.atEnd()) {
-            boolean there = !changes || in.bool();
+            boolean isPresent = !changes || in.bool(); // A change begins with false if it is a removal.
             skipReference(in, keys);
-            if (there && type.contents() == Contents.ENTRIES) {
+            if (isPresent && type.contents() == Contents.ENTRIES) {
                 skipReference(in, values);
             }
         }

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that one class contributes to the state of its objects, from the constant {@code reknit$state} that the weaver writes: lines of
- * text, the first for the class, one for each field in the order in which it is written.
+ * The fields that one class contributes to the state of its objects, as the weaver lists them in the constant
+ * {@code reknit$state}. Its first line names the class. One line for each field follows, in the order of writing.
  *
  * <pre>{@code
  * com.acme.Purchase com.acme.Order        name in the store, then former names

@@ -20,6 +20,7 @@ public final class Slots {
     /** 2^64 divided by the golden ratio, which spreads numbers evenly whatever their stride. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
+    /** Each bucket holds a slot plus one; 0 if it is empty. */
     private int[] table = new int[1 << MIN_BITS];
 
     /** The right shift that turns a row's hash into its index among the rows. */
@@ -40,6 +41,7 @@ public final class Slots {
     public int[] starts = new int[INITIAL_CAPACITY];
 
     public int[] ends = new int[INITIAL_CAPACITY];
+    /** The number of each object's stored class; 0 if the object has no record. */
     public int[] classes = new int[INITIAL_CAPACITY];
 
     public @Nullable Object[] objects = new @Nullable Object[INITIAL_CAPACITY];
@@ -66,7 +68,7 @@ public final class Slots {
     /** Returns the slot of a number, or -1 if it has none. */
     public int find(long number) {
         int mask = table.length - 1;
-        for (int at = place(number); ; at = (at + 1) & mask) {
+        for (int at = bucket(number); ; at = (at + 1) & mask) {
             int slot = table[at] - 1;
             if (slot < 0 || numbers[slot] == number) {
                 return slot;
@@ -75,7 +77,7 @@ public final class Slots {
     }
 
     /** Returns the preferred bucket of a number. */
-    private int place(long number) {
+    private int bucket(long number) {
         int row = (int) ((number >>> ROW_BITS) * SPREAD >>> shift);
         return (row << ROW_BITS) + ((int) number & IN_ROW);
     }
@@ -90,13 +92,13 @@ public final class Slots {
             grow();
         }
         numbers[count] = number;
-        enter(count);
+        addToTable(count);
         return count++;
     }
 
-    private void enter(int slot) {
+    private void addToTable(int slot) {
         int mask = table.length - 1;
-        int at = place(numbers[slot]);
+        int at = bucket(numbers[slot]);
         while (table[at] != 0) {
             at = (at + 1) & mask;
         }
@@ -115,7 +117,7 @@ public final class Slots {
         table = new int[size * 2];
         shift--;
         for (int i = 0; i < count; i++) {
-            enter(i);
+            addToTable(i);
         }
     }
 

@@ -14,16 +14,19 @@ import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index of the records of a graph: the position of each object, and the stored classes. It creates no objects. Not
+ * An index of the records of a graph: the position of each object, and the stored classes. It applies stored
+ * changes to an object's bytes when they are first read, and drops superseded bytes. It creates no objects. Not
  * thread-safe.
  */
 public final class StoredGraph {
-    /** The minimum number of obsolete bytes that justifies a compaction. */
-    private static final long MAX_OUTDATED = 1 << 23;
+    /** The minimum number of superseded bytes that justifies a compaction. */
+    private static final long COMPACTION_THRESHOLD = 1 << 23;
 
-    private static final int PART = 1 << 18;
+    private static final int PACKED_ARRAY_BYTES = 1 << 18;
 
+    /** The arrays that hold the records. In this class, a <i>part</i> is one of them, or its index. */
     private final List<byte[]> parts = new ArrayList<>();
+
     private final List<StoredClass> classes = new ArrayList<>();
     private final Map<Integer, List<Piece>> pieces = new HashMap<>();
     private final Map<Integer, EditedCollection> edited = new HashMap<>();
@@ -33,7 +36,7 @@ public final class StoredGraph {
     private final BitSet byStoredKey = new BitSet();
 
     /** The slots whose edits are not yet applied to their records. They are applied on the first read. */
-    private final BitSet unresolved = new BitSet();
+    private final BitSet withPendingEdits = new BitSet();
 
     private final Slots slots = new Slots();
     private final Scan scan = new Scan(this::stored);
@@ -48,7 +51,7 @@ public final class StoredGraph {
     /** The total length of {@link #parts}, including the bytes of superseded records. */
     private long held;
 
-    private long outdated;
+    private long supersededBytes;
 
     /** The leading chunks of a record that was too long to be written in one piece. */
     private ByteArrayOutputStream beginning = new ByteArrayOutputStream();
@@ -74,7 +77,7 @@ public final class StoredGraph {
     public void record(int type, byte[] bytes) {
         ByteInput in = new ByteInput(bytes, 0, bytes.length);
         if (type == RecordSink.CLASSES) {
-            describe(in);
+            readDescriptors(in);
         } else if (type == RecordSink.BEGINNING) {
             beginning.writeBytes(bytes);
         } else if (type == RecordSink.OBJECTS) {
@@ -83,7 +86,7 @@ public final class StoredGraph {
             parts.add(whole);
             held += whole.length;
             objects(new ByteInput(whole, 0, whole.length));
-            if (outdated > MAX_OUTDATED && outdated > held / 2) {
+            if (supersededBytes > COMPACTION_THRESHOLD && supersededBytes > held / 2) {
                 compact();
             }
         } else {
@@ -101,7 +104,7 @@ public final class StoredGraph {
         return whole;
     }
 
-    private void describe(ByteInput in) {
+    private void readDescriptors(ByteInput in) {
         int from = in.count() - DescriptorTable.FIRST;
         if (from < 0 || from > classes.size()) {
             throw in.damaged("descriptions of classes from " + from + " on, after " + classes.size());
@@ -131,13 +134,13 @@ public final class StoredGraph {
             } else if (type < DescriptorTable.FIRST) {
                 pieces.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Piece(type, part, from, from + length));
             } else {
-                stored(type);
-                outdate(slot);
-                if (hasEdits && (slots.classes[slot] != 0 || unresolved.get(slot))) {
+                stored(type); // Throws if the class is not described.
+                supersede(slot);
+                if (hasEdits && (slots.classes[slot] != 0 || withPendingEdits.get(slot))) {
                     edited.remove(slot);
                     editedFields.remove(slot);
                     byStoredKey.clear(slot);
-                    unresolved.clear(slot);
+                    withPendingEdits.clear(slot);
                 }
                 slots.record(slot, type, part, from, from + length);
             }
@@ -146,10 +149,10 @@ public final class StoredGraph {
 
     private void edit(int slot, int part, ByteInput entry) {
         hasEdits = true;
-        unresolved.set(slot);
+        withPendingEdits.set(slot);
         switch (entry.bytes[entry.at]) {
             case EditEntries.EDITS, EditEntries.REVISION -> {
-                outdated += entry.left();
+                supersededBytes += entry.left();
                 edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
                         .read(entry, () -> takeBody(slot, entry), observer == null ? null : observer::splice);
             }
@@ -159,7 +162,7 @@ public final class StoredGraph {
                         .add(new Piece(DescriptorTable.CHANGES, part, entry.at + 1, entry.end));
             }
             case EditEntries.FIELDS -> {
-                outdated += entry.left();
+                supersededBytes += entry.left();
                 entry.at++;
                 editedFields.computeIfAbsent(slot, any -> new EditedFields()).read(entry);
             }
@@ -175,13 +178,13 @@ public final class StoredGraph {
             throw entry.damaged("edits of object " + slots.number(slot) + ", but not the collection that they change");
         }
         byte[] body = body(slot);
-        outdate(slot);
+        supersede(slot);
         slots.ends[slot] = slots.starts[slot];
         return new PieceTable(body, stored(slots.classes[slot]).descriptor, scan);
     }
 
     /**
-     * Returns the length of a scanned object's record, including its contents; -1 if key-by-key changes follow the
+     * Returns the length of an object's record, including its contents; -1 if key-by-key changes follow the
      * record.
      */
     public long bodyLength(int slot) {
@@ -209,13 +212,13 @@ public final class StoredGraph {
      * Applies the pending edits of an object, so that it reads as if it had been written in full. Changes by key may
      * still follow those edits.
      */
-    private void resolve(int slot) {
-        if (!unresolved.get(slot)) {
+    private void applyEdits(int slot) {
+        if (!withPendingEdits.get(slot)) {
             return;
         }
         EditedCollection collection = edited.get(slot);
         PieceTable contents = collection == null ? null : collection.take();
-        unresolved.clear(slot);
+        withPendingEdits.clear(slot);
         if (contents != null) {
             int part = addPart(contents.body());
             List<Integer> ends = contents.cuts();
@@ -253,7 +256,7 @@ public final class StoredGraph {
     }
 
     private void replace(int slot, List<byte[]> chunks) {
-        outdate(slot);
+        supersede(slot);
         slots.record(slot, slots.classes[slot], addPart(chunks.get(0)), 0, chunks.get(0).length);
         for (byte[] each : chunks.subList(1, chunks.size())) {
             pieces.computeIfAbsent(slot, any -> new ArrayList<>())
@@ -277,7 +280,7 @@ public final class StoredGraph {
         missing = slotOf;
     }
 
-    /** Returns whether a slot was created {@link #onMissing} a record. */
+    /** Returns whether a slot has no record, because the function of {@link #onMissing} has created it. */
     boolean isExternal(int slot) {
         return missing != null && slots.classes[slot] == 0;
     }
@@ -292,14 +295,14 @@ public final class StoredGraph {
         return collection == null ? null : collection.revision();
     }
 
-    private void outdate(int slot) {
+    private void supersede(int slot) {
         if (slots.classes[slot] != 0) {
-            outdated += slots.ends[slot] - slots.starts[slot];
+            supersededBytes += slots.ends[slot] - slots.starts[slot];
         }
         List<Piece> more = pieces.isEmpty() ? null : pieces.remove(slot);
         if (more != null) {
             for (Piece each : more) {
-                outdated += each.to - each.from;
+                supersededBytes += each.to - each.from;
             }
         }
     }
@@ -318,7 +321,7 @@ public final class StoredGraph {
         }
         pieces.values().forEach(each -> each.replaceAll(packer::copy));
         held = parts.stream().mapToLong(each -> each.length).sum();
-        outdated = 0;
+        supersededBytes = 0;
     }
 
     /** Copies pieces from the old arrays into new ones, without gaps. */
@@ -334,7 +337,7 @@ public final class StoredGraph {
         Piece copy(Piece piece) {
             int length = piece.to - piece.from;
             if (parts.isEmpty() || length > last.length - filled) {
-                last = new byte[Math.max(PART, length)];
+                last = new byte[Math.max(PACKED_ARRAY_BYTES, length)];
                 filled = 0;
                 parts.add(last);
             }
@@ -354,7 +357,7 @@ public final class StoredGraph {
             edited.clear();
             editedFields.clear();
             byStoredKey.clear();
-            unresolved.clear();
+            withPendingEdits.clear();
         }
         size = bytes.length;
         objects(objects);
@@ -385,12 +388,12 @@ public final class StoredGraph {
             }
             slot = missing.applyAsInt(number);
         }
-        resolve(slot);
+        applyEdits(slot);
         return slot;
     }
 
     public StoredClass typeOf(int slot) {
-        resolve(slot);
+        applyEdits(slot);
         if (slots.classes[slot] == 0) {
             throw damaged("changes of object " + slots.number(slot) + ", but not the object");
         }
@@ -407,7 +410,7 @@ public final class StoredGraph {
 
     /** Returns an input over the newest record of an object, at the next unread field. */
     public ByteInput input(int slot) {
-        resolve(slot);
+        applyEdits(slot);
         return new ByteInput(parts.get(slots.parts[slot]), slots.places[slot], slots.ends[slot]);
     }
 
@@ -424,7 +427,7 @@ public final class StoredGraph {
 
     /** Returns the continuations and changes that follow an object's newest record, in order. */
     public List<Piece> pieces(int slot) {
-        resolve(slot);
+        applyEdits(slot);
         return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
     }
 

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * It encodes each object again, compares the hash of the bytes with the object's last fingerprint, and stores that hash
  * as the new fingerprint. Guarded by the graph's lock.
  *
- * <p>Every durable object has an instance. To save memory, this class extends its table, and borrows the encoder.
+ * <p>Every durable object has an instance. To save memory, this class extends its hash table, and has no encoder.
  */
 public final class ComparedObjects extends IdentityTable {
     private static final int MAX_SMALL_OBJECTS = 64;
@@ -36,7 +36,7 @@ public final class ComparedObjects extends IdentityTable {
         comparedBytes = 0;
         for (int i = 0; i < places(); i++) {
             Object object = at(i);
-            if (object != null && !known.test(object) && isCompared(object) && !isAsBefore(trial, i, object)) {
+            if (object != null && !known.test(object) && isCompared(object) && !renewAndMatch(trial, i, object)) {
                 changed.accept(object);
             }
         }
@@ -48,7 +48,7 @@ public final class ComparedObjects extends IdentityTable {
         compareRange(trial, 0, places(), any -> false, changed);
     }
 
-    /** See {@link ObjectTable#compareRange}. */
+    /** Reports the changed objects in a range of positions, and returns the number of positions below it. */
     public int compareRange(
             TrialEncoding trial, int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
         for (int i = from; i < Math.min(to, places()); i++) {
@@ -56,7 +56,7 @@ public final class ComparedObjects extends IdentityTable {
             if (object != null
                     && !skipped.test(object)
                     && isCompared(object)
-                    && !isAsBefore(trial, i, object)
+                    && !renewAndMatch(trial, i, object)
                     && fingerprint(i) != 0) {
                 changed.accept(object);
             }
@@ -77,7 +77,7 @@ public final class ComparedObjects extends IdentityTable {
     public void takeOutdated(TrialEncoding trial, Consumer<Object> to) {
         for (int i = 0; i < places(); i++) {
             Object array = fingerprint(i) == OUTDATED ? at(i) : null;
-            if (array != null && !isAsBefore(trial, i, array)) {
+            if (array != null && !renewAndMatch(trial, i, array)) {
                 to.accept(array);
             }
         }
@@ -88,18 +88,18 @@ public final class ComparedObjects extends IdentityTable {
         for (int i = 0; i < places(); i++) {
             Object object = fingerprint(i) == 0 ? at(i) : null;
             if (object != null && isCompared(object)) {
-                boolean unused = isAsBefore(trial, i, object);
+                boolean unused = renewAndMatch(trial, i, object);
             }
         }
     }
 
-    /** See {@link ObjectTable#isChanged}. */
+    /** Returns whether an object has changed; false if it is unknown, and {@code otherwise} if it cannot be saved. */
     public boolean isChanged(TrialEncoding trial, Object object, boolean otherwise) {
         int place = places() == 0 ? -1 : place(object);
         if (place < 0) {
             return false;
         }
-        boolean same = isAsBefore(trial, place, object);
+        boolean same = renewAndMatch(trial, place, object);
         return fingerprint(place) == 0 ? otherwise : !same;
     }
 
@@ -108,7 +108,8 @@ public final class ComparedObjects extends IdentityTable {
         return places() <= MAX_SMALL_OBJECTS && comparedBytes <= MAX_SMALL_BYTES;
     }
 
-    private boolean isAsBefore(TrialEncoding trial, int place, Object object) {
+    /** Renews the fingerprint of an object, and returns whether it equals the previous one. */
+    private boolean renewAndMatch(TrialEncoding trial, int place, Object object) {
         // An object that cannot be saved gets the fingerprint 0; the next encoding reports the failure.
         long fingerprint = trial.write(object) ? trial.print() : 0;
         comparedBytes += trial.length();

@@ -31,7 +31,7 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
     }
 
     /**
-     * Adds the changes that the collection's recorder has recorded. Returns false, and adds nothing, if there is no
+     * Adds the changes that the {@link SpliceRecorder} has seen. Returns false, and adds nothing, if there is no
      * recorder or it has missed changes.
      */
     boolean addRecorded(Object collection, Serializer serializer, EditHistory history) {
@@ -42,19 +42,19 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
         if (recorder.splices() == 0) {
             return true;
         }
-        int from = to.room(1);
+        int from = to.room(1); // Reserves a byte for the length of the edit.
         boolean complete;
         try {
             serializer.writeFields(collection, recorder.size(), to);
             to.putCount(recorder.size());
             for (int i = 0; i < recorder.splices(); i++) {
                 int lengthAt = EditEntries.beginSplice(recorder.index(i), recorder.removed(i), to);
-                recorder.read(collection, i, this, this);
+                recorder.read(collection, i, this, this); // Passes the added elements to the accept methods.
                 to.putLengthAt(lengthAt);
             }
             complete = recorder.isComplete(collection, lock);
         } catch (RuntimeException changedMeanwhile) {
-            complete = false; // Unless another thread caused the exception, the comparison will throw it again.
+            complete = false; // The caller compares instead, which throws again unless a race was the cause.
         }
         if (complete) {
             recorder.clear();
@@ -70,6 +70,7 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
         to.putReference(element);
     }
 
+    /** Writes a word of a {@code BitSet} as eight bytes; {@code putLong} would use a variable length. */
     @Override
     public void accept(long word) {
         for (int shift = Long.SIZE - Short.SIZE; shift >= 0; shift -= Short.SIZE) {
@@ -79,9 +80,9 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
 
     /** Adds some elements of an array, whose indexes are distinct and ascending. */
     void addElements(Object array, Contents contents, int[] indexes, EditHistory history) {
-        int from = to.room(1);
-        to.putInt(Array.getLength(array));
-        to.putCount(Array.getLength(array));
+        int from = to.room(1); // Reserves a byte for the length of the edit.
+        to.putInt(Array.getLength(array)); // The only field of an array.
+        to.putCount(Array.getLength(array)); // The size after the edit.
         for (int first = 0, count; first < indexes.length; first += count) {
             int index = indexes[first];
             count = 1;
@@ -112,7 +113,7 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
         }
         ElementBlock before = previous.flatten();
         ElementBlock after = current.flatten();
-        int from = to.room(1);
+        int from = to.room(1); // Reserves a byte for the length of the edit.
         to.putBytes(after.bytes, 0, after.offset(0));
         to.putCount(after.count);
         ElementDiff.between(before, after, (index, removed, added) -> {

@@ -36,10 +36,10 @@ public final class EditHistories {
     private final Key probe = new Key();
     private Map<Key, History> byNumber = new HashMap<>();
 
-    /** The histories from before {@link #setAside}. */
+    /** While the whole graph is encoded, the histories from before that encoding. */
     private Map<Key, History> previous = Map.of();
 
-    /** The revisions that readers have counted for collections, as of the last recovery or {@link ForeignEdits}. */
+    /** The revision that each collection's stored edits lead to, as of the last recovery or {@link ForeignEdits}. */
     private Map<Long, Integer> counted = Map.of();
 
     private @Nullable FieldValues values;
@@ -101,7 +101,7 @@ public final class EditHistories {
 
     /**
      * Causes each object to be written whole at its next change. Keeps the field histories, which an {@link Audit}
-     * needs for its comparisons.
+     * compares with the objects to find unreported writes.
      */
     public void forgetAll() {
         byNumber.values().removeIf(EditHistory.class::isInstance);
@@ -172,7 +172,7 @@ public final class EditHistories {
         }
     }
 
-    /** As {@code GraphDecoding.resumeEdits}. */
+    /** Creates the histories of large recovered objects, except for collections that are saved key by key. */
     public void resume(StoredGraph stored) {
         for (int slot = 0; slot < stored.slots().count(); slot++) {
             Object object = stored.slots().objects[slot];
@@ -223,7 +223,7 @@ public final class EditHistories {
         return history;
     }
 
-    /** As {@link ObjectTable#fileWritten}. */
+    /** Notes that the checkpoint file that was encoded last is durable; see {@link ObjectTable#fileWritten}. */
     public void fileWritten(boolean logBuildsOnIt) {
         ofFile.forEach(each -> each.fileWritten(logBuildsOnIt));
         ofFile = List.of();

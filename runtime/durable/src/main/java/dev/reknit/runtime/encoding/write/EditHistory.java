@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The history of a collection or array: its recent {@linkplain dev.reknit.runtime.encoding edits}, and an encoded copy
- * to compare it with.
+ * of its <i>body</i> (its fields and elements) to compare it with.
  *
  * <p>The copy is only brought up to date for a comparison. When the edits that the copy lacks are longer than the
  * collection, both the copy and those edits are dropped; writing the whole collection after that at most doubles the
@@ -30,6 +30,7 @@ final class EditHistory extends History {
     @Nullable
     SpliceRecorder recorder;
 
+    /** What stored entries call revision 0. All other revisions here count from 0 up to {@link #count}. */
     private final int firstRevision;
 
     /** The retained edits, each preceded by its length. */
@@ -42,9 +43,10 @@ final class EditHistory extends History {
     private @Nullable SoftReference<PieceTable> copy;
     private long copyRevision;
 
-    /** The length of the body when it was last encoded whole, and the recorder's size at that time. */
+    /** The length of the body when it was last encoded whole. */
     private long length;
 
+    /** The number of elements at that time; 0 if there was no recorder. */
     private int size;
 
     EditHistory(long number, int firstRevision) {
@@ -90,7 +92,7 @@ final class EditHistory extends History {
     void add(byte[] bytes, int from, int to) {
         int added = to - from;
         int limit = estimatedLength();
-        if (added > limit) {
+        if (added > limit) { // Writing the collection whole is cheaper, so only count the revision.
             dropBefore(count);
             copy = null;
             count++;
@@ -108,8 +110,10 @@ final class EditHistory extends History {
         count++;
     }
 
+    /** Drops the edits that no reader or copy lacks, and the oldest others if they exceed the limit. Then resizes. */
     private void ensureCapacity(int added, int limit) {
-        long needed = Math.min(Math.min(base(true), base(false)), copy == null ? count : copyRevision);
+        long needed = Math.min(
+                Math.min(base(/* forFile= */ true), base(/* forFile= */ false)), copy == null ? count : copyRevision);
         long first = Math.max(needed, count - retained);
         if (end - start(first) > limit) {
             while (end - start(first) > limit / 2) {

@@ -39,8 +39,8 @@ public final class EditWriter {
     private static final int MIN_OBJECT_BYTES = 256;
 
     /**
-     * The size from which a collection gets a recorder immediately. A smaller collection gets a recorder when it is
-     * first compared.
+     * The size from which a collection gets a {@link SpliceRecorder}, which notes its changes as they happen. A smaller
+     * collection gets one when it is first compared.
      */
     private static final int MIN_RECORDED = 32;
 
@@ -54,6 +54,7 @@ public final class EditWriter {
     private final List<History> written = new ArrayList<>();
     private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
 
+    /** @param forFile whether the encoding is for a checkpoint file, rather than for the journal */
     public EditWriter(
             EditHistories histories, RecordOutput output, StateWriter to, InstanceLock lock, boolean forFile) {
         this.histories = histories;
@@ -95,6 +96,7 @@ public final class EditWriter {
         }
     }
 
+    /** Notes that this encoding is committed to the journal. */
     public void logged() {
         for (int i = 0; i < written.size(); i++) {
             written.get(i).logged();
@@ -153,8 +155,8 @@ public final class EditWriter {
             histories.forget(number);
             return false;
         }
-        history.encoded(false);
-        return history.writeMissing(false, output);
+        history.encoded(/* forFile= */ false);
+        return history.writeMissing(/* forFile= */ false, output);
     }
 
     // ---- woven objects
@@ -169,7 +171,7 @@ public final class EditWriter {
                 output.end();
                 return null;
             }
-            to.cutTo(from);
+            to.cutTo(from); // Large enough for a history: discard the bytes, and write it again field by field.
         }
         FieldHistory history = before == null ? new FieldHistory(number, serializer.descriptor()) : before;
         FieldValues values = histories.read(object, serializer);
@@ -193,7 +195,7 @@ public final class EditWriter {
         output.begin(history.number, DescriptorTable.CHANGES);
         to.putByte(EditEntries.FIELDS);
         history.writeChanged(history.base(forFile), values, to);
-        if (output.bodyLength() > 1) {
+        if (output.bodyLength() > 1) { // More than the byte for the kind, so a field has changed.
             output.end();
         } else {
             to.cutTo(from);
@@ -205,7 +207,7 @@ public final class EditWriter {
     private @Nullable History writeCollection(
             Object collection, long number, Serializer serializer, boolean isSaved, @Nullable EditHistory history) {
         if (history == null) {
-            return writeFirst(collection, number, serializer, isSaved);
+            return writeWithNewHistory(collection, number, serializer, isSaved);
         }
         if (finder.addRecorded(collection, serializer, history)) {
             if (isSaved && history.writeMissing(forFile, output)) {
@@ -216,14 +218,14 @@ public final class EditWriter {
         }
         PieceTable contents = compare(collection, serializer, history);
         if (contents == null) {
-            return writeFirst(collection, number, serializer, isSaved);
+            return writeWithNewHistory(collection, number, serializer, isSaved);
         }
         if (isSaved && history.writeMissing(forFile, output)) {
             edited.put(collection, contents.body());
             return history;
         }
         writeWhole(number, serializer, contents);
-        return nameRevision(history, contents.length());
+        return writeRevision(history, contents.length());
     }
 
     /**
@@ -239,13 +241,13 @@ public final class EditWriter {
             }
             // Attach the recorder before reading the elements, so that a concurrent change by another thread
             // invalidates the recorder.
-            history.recorder = SpliceRecorder.attach(collection, 0, lock);
+            history.recorder = SpliceRecorder.attach(collection, /* minSize= */ 0, lock);
             byte[] body = output.aside(() -> serializer.write(collection, to));
             if (body.length > EditHistory.MAX_BYTES) {
                 return null;
             }
             PieceTable contents = new PieceTable(body, serializer.descriptor(), histories.scan);
-            ElementBlock unused = contents.flatten();
+            ElementBlock unused = contents.flatten(); // Throws now if the elements cannot be indexed.
             finder.addDifference(before, contents, history);
             return contents;
         } catch (StateReadException | Refusal unfit) {
@@ -256,29 +258,31 @@ public final class EditWriter {
         }
     }
 
-    private @Nullable History writeFirst(Object collection, long number, Serializer serializer, boolean isSaved) {
+    private @Nullable History writeWithNewHistory(
+            Object collection, long number, Serializer serializer, boolean isSaved) {
         SpliceRecorder recorder = SpliceRecorder.attach(collection, MIN_RECORDED, lock);
-        boolean byKey = !isSaved && StoredKey.isLogged(collection);
+        boolean isSavedByKey = !isSaved && StoredKey.isLogged(collection);
         int minBytes = isSaved ? MIN_COLLECTION_BYTES : EditHistories.MIN_UNCHANGED_BYTES;
         output.begin(number, to.classOf(serializer));
-        if (isSaved || (!byKey && histories.isWorthACopy(collection))) {
+        if (isSaved || (!isSavedByKey && histories.isWorthACopy(collection))) {
             output.copyUpTo(EditHistory.MAX_BYTES);
         }
         serializer.write(collection, to);
         long length = output.bodyLength();
         byte[] body = output.takeCopy(minBytes);
         output.end();
-        if (byKey || length < minBytes) {
+        if (isSavedByKey || length < minBytes) {
             if (recorder != null) {
                 SpliceRecorder.distrust(collection);
             }
             return null;
         }
+        // Readers assume the body's checksum as its revision. Without a copy to hash, declare a random one.
         EditHistory history = new EditHistory(
                 number, body == null ? ThreadLocalRandom.current().nextInt() : PieceTable.firstRevision(body));
         history.recorder = recorder;
         if (body == null) {
-            return nameRevision(history, length);
+            return writeRevision(history, length);
         }
         history.measured(length);
         history.keep(new PieceTable(body, serializer.descriptor(), histories.scan));
@@ -291,7 +295,7 @@ public final class EditWriter {
         long length = output.bodyLength();
         output.end();
         boolean unchanged = Objects.requireNonNull(history.recorder).isComplete(collection, lock);
-        return unchanged ? nameRevision(history, length) : null;
+        return unchanged ? writeRevision(history, length) : null;
     }
 
     private void writeWhole(long number, Serializer serializer, PieceTable contents) {
@@ -311,7 +315,7 @@ public final class EditWriter {
      * Writes the revision after the whole collection, so that the journal can continue with edits regardless of the
      * checkpoint file.
      */
-    private @Nullable History nameRevision(EditHistory history, long length) {
+    private @Nullable History writeRevision(EditHistory history, long length) {
         if (length < MIN_COLLECTION_BYTES) {
             return null;
         }

@@ -20,9 +20,9 @@ final class ElementDiff {
     private final ElementBlock after;
 
     /** The next element of each side. */
-    private int old;
+    private int oldAt;
 
-    private int now;
+    private int newAt;
 
     /** Receives splices in ascending order. */
     interface Splices {
@@ -44,17 +44,19 @@ final class ElementDiff {
 
     private void run(Splices to) {
         while (skipEqual()) {
-            int oldFrom = old;
-            int nowFrom = now;
+            int oldFrom = oldAt;
+            int newFrom = newAt;
             if (!findAnchor()) {
-                old = before.count;
-                now = after.count;
+                oldAt = before.count;
+                newAt = after.count;
             }
-            int equal = 0;
-            while (old - equal > oldFrom && now - equal > nowFrom && areEqual(old - equal - 1, now - equal - 1, 1)) {
+            int equal = 0; // Equal elements just before the anchor are left out of the splice.
+            while (oldAt - equal > oldFrom
+                    && newAt - equal > newFrom
+                    && areEqual(oldAt - equal - 1, newAt - equal - 1, 1)) {
                 equal++;
             }
-            to.splice(nowFrom, old - equal - oldFrom, now - equal - nowFrom);
+            to.splice(newFrom, oldAt - equal - oldFrom, newAt - equal - newFrom);
         }
     }
 
@@ -63,21 +65,21 @@ final class ElementDiff {
      * bytes mean equal elements.
      */
     private boolean skipEqual() {
-        int equalBytes = mismatch(old, before.count, now, after.count);
+        int equalBytes = mismatch(oldAt, before.count, newAt, after.count);
         if (equalBytes < 0) {
             return false;
         }
-        int equal = before.indexAt(before.offset(old) + equalBytes) - old;
-        old += equal;
-        now += equal;
+        int equal = before.indexAt(before.offset(oldAt) + equalBytes) - oldAt;
+        oldAt += equal;
+        newAt += equal;
         return true;
     }
 
     private boolean findAnchor() {
-        if (old == before.count || now == after.count) {
+        if (oldAt == before.count || newAt == after.count) {
             return false;
         }
-        int longer = Math.max(before.count - old, after.count - now);
+        int longer = Math.max(before.count - oldAt, after.count - newAt);
         for (int window = FIRST_WINDOW; window <= MAX_WINDOW && window / 4 < longer; window *= 4) {
             if (findInPlace(window) || findShifted(window)) {
                 return true;
@@ -87,8 +89,8 @@ final class ElementDiff {
     }
 
     private boolean findInPlace(int window) {
-        for (int i = 1; i < Math.min(window, after.count - now); i++) {
-            if (moveIfAnchor(old + i, now + i)) {
+        for (int i = 1; i < Math.min(window, after.count - newAt); i++) {
+            if (moveIfAnchor(oldAt + i, newAt + i)) {
                 return true;
             }
         }
@@ -102,25 +104,25 @@ final class ElementDiff {
     private boolean findShifted(int window) {
         int[] slots = new int[2 * window];
         int shift = Integer.numberOfLeadingZeros(slots.length - 1);
-        for (int i = old + Math.min(window, before.count - old) - 1; i >= old; i--) {
+        for (int i = oldAt + Math.min(window, before.count - oldAt) - 1; i >= oldAt; i--) {
             slots[hash(before, i) >>> shift] = i + 1;
         }
-        for (int i = 0; i < Math.min(window, after.count - now); i++) {
-            int candidate = slots[hash(after, now + i) >>> shift] - 1;
-            if (candidate >= 0 && moveIfAnchor(candidate, now + i)) {
+        for (int i = 0; i < Math.min(window, after.count - newAt); i++) {
+            int candidate = slots[hash(after, newAt + i) >>> shift] - 1;
+            if (candidate >= 0 && moveIfAnchor(candidate, newAt + i)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean moveIfAnchor(int oldIndex, int nowIndex) {
-        int count = anchorEnd(after, nowIndex) - nowIndex;
-        if (count > before.count - oldIndex || !areEqual(oldIndex, nowIndex, count)) {
+    private boolean moveIfAnchor(int oldIndex, int newIndex) {
+        int count = anchorEnd(after, newIndex) - newIndex;
+        if (count > before.count - oldIndex || !areEqual(oldIndex, newIndex, count)) {
             return false;
         }
-        old = oldIndex;
-        now = nowIndex;
+        oldAt = oldIndex;
+        newAt = newIndex;
         return true;
     }
 
@@ -143,17 +145,17 @@ final class ElementDiff {
         return hash;
     }
 
-    private boolean areEqual(int oldIndex, int nowIndex, int count) {
-        return mismatch(oldIndex, oldIndex + count, nowIndex, nowIndex + count) < 0;
+    private boolean areEqual(int oldIndex, int newIndex, int count) {
+        return mismatch(oldIndex, oldIndex + count, newIndex, newIndex + count) < 0;
     }
 
-    private int mismatch(int oldFrom, int oldEnd, int nowFrom, int nowEnd) {
+    private int mismatch(int oldFrom, int oldEnd, int newFrom, int newEnd) {
         return Arrays.mismatch(
                 before.bytes,
                 before.offset(oldFrom),
                 before.offset(oldEnd),
                 after.bytes,
-                after.offset(nowFrom),
-                after.offset(nowEnd));
+                after.offset(newFrom),
+                after.offset(newEnd));
     }
 }

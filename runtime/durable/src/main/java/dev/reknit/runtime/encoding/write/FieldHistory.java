@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
  * immutable value is recognized by its identity, so it is neither copied nor encoded again.
  */
 public final class FieldHistory extends History {
-    private static final int MAX_COPIED = 64;
+    private static final int MAX_COPIED_BYTES = 64;
 
     /** The bytes of each field, or a weak reference to its value. */
     private final @Nullable Object[] known;
 
-    private final long[] changedIn;
+    private final long[] changedAtRevision;
 
     FieldHistory(long number, Descriptor type) {
         super(number);
         known = new @Nullable Object[type.fields().size()];
-        changedIn = new long[known.length];
+        changedAtRevision = new long[known.length];
     }
 
     /** Writes all fields. */
     void writeAll(FieldValues values, StateWriter to) {
-        count++;
+        count++; // Begins a new revision.
         for (int field = 0; field < known.length; field++) {
             write(field, values, to);
         }
@@ -34,14 +34,14 @@ public final class FieldHistory extends History {
 
     /** Writes the fields that changed after a revision, each preceded by its index and length. */
     void writeChanged(long base, FieldValues values, StateWriter to) {
-        count++;
+        count++; // Begins a new revision.
         for (int field = 0; field < known.length; field++) {
-            if (changedIn[field] > base || !isSameObject(field, values)) {
+            if (changedAtRevision[field] > base || !isSameObject(field, values)) {
                 int from = to.length();
                 to.putCount(field);
                 int lengthAt = to.room(1);
                 write(field, values, to);
-                if (changedIn[field] > base) {
+                if (changedAtRevision[field] > base) {
                     to.putLengthAt(lengthAt);
                 } else {
                     to.cutTo(from);
@@ -64,16 +64,17 @@ public final class FieldHistory extends History {
         return true;
     }
 
+    /** Writes a field. If it has changed, also remembers its value and updates {@link #changedAtRevision}. */
     private void write(int field, FieldValues values, StateWriter to) {
         int from = to.length();
         values.write(field, to);
         if (isSameObject(field, values) || hasSameBytes(field, to, from)) {
             return;
         }
-        changedIn[field] = count;
+        changedAtRevision[field] = count;
         int length = to.length() - from;
         Object value = values.reference(field);
-        if (length > MAX_COPIED && (value instanceof String || value instanceof Record)) {
+        if (length > MAX_COPIED_BYTES && (value instanceof String || value instanceof Record)) {
             known[field] = new WeakReference<>(value);
         } else if (known[field] instanceof byte[] bytes && bytes.length == length) {
             System.arraycopy(to.bytes(), from, bytes, 0, length);

@@ -7,13 +7,13 @@ import dev.reknit.runtime.encoding.WrittenHash;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums the hashes of the fields that a woven object would save, for {@link WrittenHash}. The object's own code reads
- * fields several times as fast as reflection.
+ * Sums the hashes of the fields that a woven object would save, for {@link WrittenHash}. It poses as the writer
+ * of the object's generated save methods, which read fields several times as fast as reflection.
  */
 public final class FieldSum extends StateWriter {
     private static final @Nullable Object[] NONE = {};
 
-    private final WrittenHash values;
+    private final WrittenHash hasher;
 
     /** The instance for the objects that these fields refer to; created on first use. */
     private @Nullable FieldSum inner;
@@ -28,17 +28,17 @@ public final class FieldSum extends StateWriter {
     private int from;
     private int to;
 
-    public FieldSum(WrittenHash values, ObjectTable table) {
+    public FieldSum(WrittenHash hasher, ObjectTable table) {
         super(table.classes(), table);
-        this.values = values;
+        this.hasher = hasher;
     }
 
-    /** Returns the sum over all fields of an object. */
+    /** Returns the sum over all fields of an object, following references for {@code howDeep} levels. */
     public long ofAll(Saveable object, int howDeep) {
         if (busy) {
             FieldSum next = inner;
             if (next == null) {
-                next = new FieldSum(values, values.table());
+                next = new FieldSum(hasher, hasher.table());
                 inner = next;
             }
             return next.ofAll(object, howDeep);
@@ -53,7 +53,7 @@ public final class FieldSum extends StateWriter {
         }
     }
 
-    /** Returns the sum over the non-final fields, given their old values as in {@link WrittenHash#fields}. */
+    /** Returns the sum over the non-final fields. The range of {@code old} has their references before the call. */
     public long ofChanging(Saveable object, int howDeep, @Nullable Object[] old, int first, int end) {
         begin(howDeep);
         if (first < end) {
@@ -111,10 +111,11 @@ public final class FieldSum extends StateWriter {
 
     @Override
     public void putReference(@Nullable Object value) {
-        putLong(value != null && wasThere(value) ? values.ofOld(value) : values.of(value, depth));
+        // The references of an object that a field already held before the call are not followed.
+        putLong(value != null && isOldValue(value) ? hasher.ofOld(value) : hasher.of(value, depth));
     }
 
-    private boolean wasThere(Object value) {
+    private boolean isOldValue(Object value) {
         for (int i = from; i < to; i++) {
             if (before[i] == value) {
                 return WrittenHash.keepsIdentity(value);

@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the saved fields of a woven object, so that they can be encoded one by one. Not thread-safe. */
+/**
+ * Reads the saved fields of a woven object, so that they can be encoded one by one. It poses as the object's writer,
+ * and captures each value that is put. Not thread-safe.
+ */
 final class FieldValues extends StateWriter {
     private long[] primitives = {};
     private @Nullable Object[] objects = {};

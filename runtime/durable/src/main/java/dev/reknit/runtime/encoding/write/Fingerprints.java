@@ -22,12 +22,12 @@ public final class Fingerprints {
     }
 
     public boolean has(long number) {
-        return page(number)[place(number)] != NONE;
+        return page(number)[indexInPage(number)] != NONE;
     }
 
     /** Returns whether an object has the given fingerprint. */
     public boolean is(long number, long fingerprint) {
-        return page(number)[place(number)] == folded(fingerprint);
+        return page(number)[indexInPage(number)] == toNonZeroInt(fingerprint);
     }
 
     public void put(long number, long fingerprint) {
@@ -40,14 +40,14 @@ public final class Fingerprints {
             page = new int[PAGE];
             pages[at] = page;
         }
-        count += page[place(number)] == NONE ? 1 : 0;
-        page[place(number)] = folded(fingerprint);
+        count += page[indexInPage(number)] == NONE ? 1 : 0;
+        page[indexInPage(number)] = toNonZeroInt(fingerprint);
     }
 
     public void remove(long number) {
         if (has(number)) {
             int[] page = page(number);
-            page[place(number)] = NONE;
+            page[indexInPage(number)] = NONE;
             count--;
             if (Arrays.equals(page, EMPTY)) {
                 pages[(int) (number >>> PAGE_BITS)] = null;
@@ -61,11 +61,11 @@ public final class Fingerprints {
         return page == null ? EMPTY : page;
     }
 
-    private static int place(long number) {
+    private static int indexInPage(long number) {
         return (int) number & (PAGE - 1);
     }
 
-    private static int folded(long fingerprint) {
+    private static int toNonZeroInt(long fingerprint) {
         int half = Long.hashCode(fingerprint);
         return half == NONE ? 1 : half;
     }

@@ -29,7 +29,7 @@ public final class ForeignEdits {
     }
 
     /**
-     * Applies an entry of edits to the encoded copy of a collection or array, which must not be changed yet.
+     * Applies an entry of edits to the encoded copy of a collection or array, before the live one is changed.
      *
      * @param entry the bytes after the entry's kind
      * @return the edited copy; null if the edits do not begin at the current revision
@@ -49,27 +49,28 @@ public final class ForeignEdits {
         EditHistory next = new EditHistory(number, revision);
         next.measured(contents.length());
         next.keep(contents);
-        next.reset(next.count);
+        next.reset(next.count); // All readers have this revision.
         histories.put(next);
         histories.counted(number, revision);
         return contents;
     }
 
+    /** Returns the encoded collection if it is at a revision, by its count of edits or its checksum; else null. */
     private @Nullable PieceTable contentsAt(Object collection, long number, int revision) {
-        boolean isCounted = histories.isCounted(number, revision);
+        boolean matchesByCount = histories.isCounted(number, revision);
         PieceTable contents = null;
         if (histories.get(number) instanceof EditHistory history) {
-            if (history.base(false) != history.count) {
+            if (history.base(/* forFile= */ false) != history.count) {
                 return null; // The history has edits that no reader has.
             }
-            isCounted |= history.revision() == revision;
+            matchesByCount |= history.revision() == revision;
             contents = history.updateCopy();
         }
         if (contents == null) {
-            isCounted &= isStoredInOrder(collection);
+            matchesByCount &= isStoredInOrder(collection);
             contents = encode(collection);
         }
-        return contents != null && (isCounted || PieceTable.firstRevision(contents.body()) == revision)
+        return contents != null && (matchesByCount || PieceTable.firstRevision(contents.body()) == revision)
                 ? contents
                 : null;
     }
@@ -98,7 +99,7 @@ public final class ForeignEdits {
     /** Starts to record the changes of a collection, which now has the contents that {@link #apply} has returned. */
     public void record(Object collection, long number, PieceTable contents, InstanceLock lock) {
         if (histories.get(number) instanceof EditHistory history) {
-            history.recorder = SpliceRecorder.attach(collection, 0, lock);
+            history.recorder = SpliceRecorder.attach(collection, /* minSize= */ 0, lock);
             history.measured(contents.length());
         }
     }
@@ -114,7 +115,7 @@ public final class ForeignEdits {
             values.release();
             history.reset(isRead ? history.count : History.NONE);
         } else {
-            table.expect(object);
+            table.expect(object); // Without a history, only its fingerprint is kept.
         }
     }
 }

@@ -22,7 +22,7 @@ public final class GraphWalk {
     private final Object root;
     private final Deque<Object> ahead = new ArrayDeque<>();
     private final NumberSet numbered = new NumberSet();
-    private final Set<Object> others = Collections.newSetFromMap(new IdentityHashMap<>(0));
+    private final Set<Object> unnumbered = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private final Consumer<Object> meet = this::meet;
 
     private boolean incomplete;
@@ -52,7 +52,7 @@ public final class GraphWalk {
     public boolean read() {
         Object object = ahead.remove();
         metUnnumbered = false;
-        if (object != root && !mayLeadOn(object)) {
+        if (object != root && !mayHoldParts(object)) {
             return false;
         }
         boolean read = table.trial().write(object, meet);
@@ -60,7 +60,7 @@ public final class GraphWalk {
         return read;
     }
 
-    /** Walks on until all of some objects are visited, and returns those that were. */
+    /** Continues until the walk ends or has visited all wanted objects, and returns those that it has visited. */
     public List<Object> find(List<Object> wanted) {
         Set<Object> missing = Collections.newSetFromMap(new IdentityHashMap<>());
         missing.addAll(wanted);
@@ -88,7 +88,7 @@ public final class GraphWalk {
         return metUnnumbered;
     }
 
-    private static boolean mayLeadOn(Object object) {
+    private static boolean mayHoldParts(Object object) {
         return object.getClass().isArray()
                 ? object instanceof Object[]
                 : !(InstanceLock.listenerOf(object) instanceof StateOwner);
@@ -98,7 +98,7 @@ public final class GraphWalk {
         long number = table.number(object);
         if (number == 0) {
             metUnnumbered |= table.reportsWrites(object) && !SaveableSerializer.isOwner(object);
-            if (others.add(object)) {
+            if (unnumbered.add(object)) {
                 ahead.add(object);
             }
         } else if (!numbered.has(number)) {

@@ -17,24 +17,21 @@ abstract sealed class History permits EditHistory, FieldHistory {
     /** The number of the object. */
     public final long number;
 
-    /** The number of the encoding that last wrote all changes of the object. */
+    /** The id of the encoding that last wrote all changes of the object. */
     long encoding;
 
     /** The newest revision, counted from 0. */
     long count;
 
-    /** The revision that was encoded last for the log. */
-    private long toLog = NONE;
+    /** The revision that was encoded last for the journal. */
+    private long encodedForJournal = NONE;
 
-    private long toFile = NONE;
+    private long encodedForFile = NONE;
 
-    /**
-     * The revision that readers already have when they read the next encoding for the log. The next field is the
-     * equivalent for checkpoint files.
-     */
-    private long inLog = NONE;
+    /** The revision that readers already have when they read the next encoding for the journal. */
+    private long journalBase = NONE;
 
-    private long inFile = NONE;
+    private long fileBase = NONE;
 
     History(long number) {
         this.number = number;
@@ -42,34 +39,35 @@ abstract sealed class History permits EditHistory, FieldHistory {
 
     /** Returns the revision that an encoding builds on, or {@link #NONE}. */
     final long base(boolean forFile) {
-        return forFile ? inFile : inLog;
+        return forFile ? fileBase : journalBase;
     }
 
     final void encoded(boolean forFile) {
         if (forFile) {
-            toFile = count;
+            encodedForFile = count;
         } else {
-            toLog = count;
+            encodedForJournal = count;
         }
     }
 
+    /** Notes that the last encoding for the journal is committed. */
     final void logged() {
-        inLog = Math.max(inLog, toLog);
+        journalBase = Math.max(journalBase, encodedForJournal);
     }
 
-    /** As {@link ObjectTable#fileWritten}. */
+    /** Notes that the last encoding for a checkpoint file is durable; see {@link ObjectTable#fileWritten}. */
     final void fileWritten(boolean logBuildsOnIt) {
-        inFile = toFile;
+        fileBase = encodedForFile;
         if (logBuildsOnIt) {
-            inLog = Math.max(inLog, toFile);
+            journalBase = Math.max(journalBase, encodedForFile);
         }
     }
 
     /** Declares the revision that all readers have, or {@link #NONE}. */
     final void reset(long revision) {
-        toLog = revision;
-        toFile = revision;
-        inLog = revision;
-        inFile = revision;
+        encodedForJournal = revision;
+        encodedForFile = revision;
+        journalBase = revision;
+        fileBase = revision;
     }
 }

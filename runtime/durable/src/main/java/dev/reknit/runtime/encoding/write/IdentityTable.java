@@ -35,8 +35,8 @@ public class IdentityTable {
     private int shift = Integer.SIZE - 1;
 
     /**
-     * The objects, in insertion order. The first {@link #weakCount} entries are weak {@link Known} references, and the others
-     * are the objects themselves. The length of this array is the capacity of the index.
+     * The objects, in insertion order. The first {@link #weakCount} entries are weak {@link Known} references, and the
+     * others are the objects themselves. The length of this array is the capacity of the index.
      */
     private @Nullable Object[] objects = NO_OBJECTS;
 
@@ -87,15 +87,15 @@ public class IdentityTable {
         numbers[count] = number;
         fingerprints[count] = 0;
         count++;
-        note(hash(object), count);
+        addToIndex(hash(object), count);
     }
 
-    private void note(int hash, int placeAfter) {
+    private void addToIndex(int hash, int placePlusOne) {
         int at = hash >>> shift;
         while (index[at] != 0) {
             at = at + 1 & index.length - 1;
         }
-        index[at] = (long) hash << Integer.SIZE | placeAfter;
+        index[at] = (long) hash << Integer.SIZE | placePlusOne;
     }
 
     private static int hash(Object object) {
@@ -128,7 +128,7 @@ public class IdentityTable {
     }
 
     /** Returns whether the object at a position has not been collected. */
-    private boolean isThere(int place) {
+    private boolean isAlive(int place) {
         return !(objects[place] instanceof Known known) || !known.refersTo(null);
     }
 
@@ -138,12 +138,12 @@ public class IdentityTable {
      * @throws OutOfMemoryError if the arrays cannot be allocated; the table is then unchanged
      */
     private void ensureCapacity() {
-        int[] placesAfter = new int[count];
+        int[] newPlaces = new int[count]; // Each new position plus one; 0 for a collected object.
         int retained = 0;
         int retainedWeak = 0;
         for (int i = 0; i < count; i++) {
-            if (isThere(i)) {
-                placesAfter[i] = ++retained;
+            if (isAlive(i)) {
+                newPlaces[i] = ++retained;
                 retainedWeak = i < weakCount ? retained : retainedWeak;
             }
         }
@@ -154,10 +154,10 @@ public class IdentityTable {
         long[] newNumbers = new long[newObjects.length];
         long[] newFingerprints = new long[newObjects.length];
         for (int i = 0; i < count; i++) {
-            if (placesAfter[i] != 0) {
-                newObjects[placesAfter[i] - 1] = objects[i];
-                newNumbers[placesAfter[i] - 1] = numbers[i];
-                newFingerprints[placesAfter[i] - 1] = fingerprints[i];
+            if (newPlaces[i] != 0) {
+                newObjects[newPlaces[i] - 1] = objects[i];
+                newNumbers[newPlaces[i] - 1] = numbers[i];
+                newFingerprints[newPlaces[i] - 1] = fingerprints[i];
             }
         }
         index = newIndex;
@@ -168,8 +168,8 @@ public class IdentityTable {
         count = retained;
         weakCount = retainedWeak;
         for (long each : oldIndex) {
-            if (each != 0 && placesAfter[(int) each - 1] != 0) {
-                note((int) (each >>> Integer.SIZE), placesAfter[(int) each - 1]);
+            if (each != 0 && newPlaces[(int) each - 1] != 0) {
+                addToIndex((int) (each >>> Integer.SIZE), newPlaces[(int) each - 1]);
             }
         }
     }

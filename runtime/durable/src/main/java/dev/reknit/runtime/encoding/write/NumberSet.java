@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A set of positive numbers, stored as a bitmap whose pages are allocated on demand. Not thread-safe. */
 public final class NumberSet {
     private static final int PAGE_BITS = 10;
-    private static final int LONGS = 1 << PAGE_BITS - 6;
+    private static final int LONGS = 1 << PAGE_BITS - 6; // Per page; a long has 2^6 bits.
     private static final int IN_PAGE = (1 << PAGE_BITS) - 1;
 
     private long[] @Nullable [] pages = new long[1] @Nullable [];

@@ -18,8 +18,8 @@ public final class TableKeeper extends Keeper {
     public final ObjectTable.Listener listener;
 
     /**
-     * The maps that have a {@link KeyCount}, held weakly and compared by identity; null until the first such map is
-     * added.
+     * The concurrent maps whose key set was handed out. Writes through it bypass the barriers, so {@link KeyCount}
+     * detects them by the map's size. Held weakly and compared by identity; null until the first map is added.
      */
     private volatile @Nullable Map<Object, Boolean> counted;
 
@@ -27,11 +27,13 @@ public final class TableKeeper extends Keeper {
         this.listener = listener;
     }
 
+    /** Called on the first write to a watched object. */
     @Override
     protected void told(Marked object) {
         listener.written(object);
     }
 
+    /** Called when one key changes. Returns false if the whole collection must count as written instead. */
     @Override
     protected boolean told(Marked collection, @Nullable Object key) {
         // Report an individual key only if it can be matched by its bytes. For any other key, the stored key object
@@ -39,13 +41,14 @@ public final class TableKeeper extends Keeper {
         return Keys.isFoundByBytes(collection, key) && listener.written(collection, key);
     }
 
+    /** Called when code outside of scopes obtains an untracked part; null stands for any part of the holder. */
     @Override
     protected boolean handedOut(Marked holder, @Nullable Object part) {
         if (part == null && KeyCount.isKept(holder)) {
             addCounted(holder);
         }
         listener.handedOut(part == null ? holder : part);
-        return true;
+        return true; // Report the next one too.
     }
 
     private synchronized void addCounted(Object map) {

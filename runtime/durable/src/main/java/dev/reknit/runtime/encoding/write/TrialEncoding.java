@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrialEncoding {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long FACTOR = 0x9E3779B97F4A7C15L;
-    private static final int MAX_KEPT = 1 << 16;
+    private static final int MAX_KEPT_BUFFER_BYTES = 1 << 16;
 
     private final ClassTable classes;
     private final Numbers numbers;
@@ -42,7 +42,7 @@ public final class TrialEncoding {
                 if (held != null) {
                     held.accept(object);
                 }
-                return byIdentity ? System.identityHashCode(object) + 1L : table.number(object);
+                return byIdentity ? System.identityHashCode(object) + 1L : table.number(object); // 0 means no number.
             }
 
             @Override
@@ -72,7 +72,7 @@ public final class TrialEncoding {
     }
 
     private <T> boolean test(T subject, BiPredicate<T, StateWriter> test) {
-        if (to.bytes().length > MAX_KEPT) {
+        if (to.bytes().length > MAX_KEPT_BUFFER_BYTES) {
             to = new StateWriter(classes, numbers);
         }
         to.cutTo(0);

@@ -32,25 +32,25 @@ public final class WrittenKeys {
     private Object collection = ABSENT;
     private @Nullable Object[] keys = NONE;
 
-    /** The value of each key. */
-    private @Nullable Object[] found = NONE;
+    /** The value of each key; null for an element of a set, and {@link #ABSENT} if the key was removed. */
+    private @Nullable Object[] values = NONE;
 
     /**
      * For each key, the equal key object that the collection holds. This is the {@link #keys} array itself if equal
      * keys have the same bytes.
      */
-    private @Nullable Object[] stored = NONE;
+    private @Nullable Object[] heldKeys = NONE;
 
     public Object collection() {
         return collection;
     }
 
     private void findAll(boolean byBytes) {
-        stored = byBytes ? keys : keys.clone();
-        for (int i = 0; i < found.length; i++) {
-            found[i] = find(keys[i]);
-            if (!byBytes && found[i] != ABSENT) {
-                stored[i] = StoredKey.in(collection, keys[i]);
+        heldKeys = byBytes ? keys : keys.clone();
+        for (int i = 0; i < values.length; i++) {
+            values[i] = find(keys[i]);
+            if (!byBytes && values[i] != ABSENT) {
+                heldKeys[i] = StoredKey.in(collection, keys[i]);
             }
         }
     }
@@ -66,7 +66,7 @@ public final class WrittenKeys {
         this.collection = collection;
         if (keys.length != tokens.size()) {
             keys = new @Nullable Object[tokens.size()];
-            found = new @Nullable Object[keys.length];
+            values = new @Nullable Object[keys.length];
         }
         @Nullable Object[] all = tokens.toArray(keys);
         boolean byBytes = true;
@@ -95,23 +95,24 @@ public final class WrittenKeys {
 
     /** Writes the entries, removals first: a map that never exceeds its former size is restored in the same order. */
     public void write(StateWriter to, TrialEncoding trial) {
-        if (stored != keys) {
+        if (heldKeys != keys) {
             to.putByte(EditEntries.STORED_KEYS);
         }
         for (int i = 0; i < keys.length; i++) {
-            if (found[i] == ABSENT || (stored[i] != keys[i] && !Keys.haveSameBytes(keys[i], stored[i]))) {
+            if (values[i] == ABSENT || (heldKeys[i] != keys[i] && !Keys.haveSameBytes(keys[i], heldKeys[i]))) {
                 writeRemoval(keys[i], to, trial);
             }
         }
+        // Several logged keys may equal the same held key, which is written only once.
         Set<@Nullable Object> put =
-                stored == keys || keys.length == 1 ? null : Collections.newSetFromMap(new IdentityHashMap<>());
+                heldKeys == keys || keys.length == 1 ? null : Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i = 0; i < keys.length; i++) {
-            if (found[i] != ABSENT && (put == null || put.add(stored[i]))) {
+            if (values[i] != ABSENT && (put == null || put.add(heldKeys[i]))) {
                 to.between();
-                to.putBoolean(true);
-                to.putReference(stored[i]);
+                to.putBoolean(true); // A put; false is a removal.
+                to.putReference(heldKeys[i]);
                 if (collection instanceof Map) {
-                    to.putReference(found[i]);
+                    to.putReference(values[i]);
                 }
             }
         }
@@ -124,6 +125,7 @@ public final class WrittenKeys {
     private static void writeRemoval(@Nullable Object key, StateWriter to, TrialEncoding trial) {
         boolean mayBeSaved = trial.test(scratch -> {
             scratch.putReference(key);
+            // A trial encoding writes an unnumbered object as the number 0.
             return scratch.bytes()[0] != Tag.OBJECT || scratch.bytes()[1] != 0;
         });
         if (mayBeSaved) {
@@ -139,20 +141,20 @@ public final class WrittenKeys {
     public void compare(BiConsumer<Object, @Nullable Object> changed) {
         for (int i = 0; i < keys.length; i++) {
             if (isChanged(i)) {
-                changed.accept(collection, stored[i]);
+                changed.accept(collection, heldKeys[i]);
             }
-            found[i] = null;
+            values[i] = null;
             keys[i] = null;
-            stored[i] = null;
+            heldKeys[i] = null;
         }
         collection = ABSENT;
     }
 
     private boolean isChanged(int index) {
         try {
-            return find(stored[index]) != found[index];
+            return find(heldKeys[index]) != values[index];
         } catch (RuntimeException rejectedKey) {
-            return found[index] != ABSENT;
+            return values[index] != ABSENT;
         }
     }
 }
