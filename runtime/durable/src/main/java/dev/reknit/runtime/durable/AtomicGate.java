@@ -44,8 +44,8 @@ public final class AtomicGate {
     /** The meters in the environment that last called the method. */
     private volatile @Nullable AtomicCalls calls;
 
-    /** Whether a call with a transaction of its own has committed, and so has shown which pools the method needs. */
-    private volatile boolean hasReturned;
+    /** Whether a call has committed its own unit, and so has shown which connection pools the method needs. */
+    private volatile boolean hasCommitted;
 
     private AtomicGate(CheckpointGate gate) {
         this.gate = gate;
@@ -65,22 +65,25 @@ public final class AtomicGate {
      *     dev.reknit.runtime.state.HeldLocks)}; the body must not run
      */
     public AtomicCall open(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        WorkflowBody.refuse(gate);
-        AtomicUnit around = AtomicUnit.current();
-        if (around == null) {
-            around = TransactionUnit.begin(gate, calls().meters());
+        WorkflowBody.refuse(gate); // Throws only in the body of a workflow.
+        AtomicUnit enclosing = AtomicUnit.current();
+        if (enclosing == null) {
+            // Stays null unless the thread is in a database transaction.
+            enclosing = TransactionUnit.begin(gate, calls().meters());
         }
-        if (around != null) {
-            return openPart(self, arguments, around);
+        if (enclosing != null) {
+            return openInUnit(self, arguments, enclosing);
         }
         AtomicMeters meters = calls().meters();
-        int timedFor = meters.pick();
+        int sampleWeight = meters.pick();
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
         unit.enter();
-        long began = timedFor == 0 ? 0 : Environment.current().clock().nanoTime();
+        long began = sampleWeight == 0 ? 0 : Environment.current().clock().nanoTime();
         try {
-            Scope scope = PoolOrder.isUsed() ? openAfterPools(self, arguments, unit) : gate.open(self, arguments, unit);
-            return new AtomicCall(scope, unit, this, meters, timedFor, began);
+            Scope scope = PoolOrder.isUsed()
+                    ? reserveConnectionsAndOpen(self, arguments, unit)
+                    : gate.open(self, arguments, unit);
+            return new AtomicCall(scope, unit, this, meters, sampleWeight, began);
         } catch (Throwable refused) {
             unit.takeBack(); // Locking a shared object may have begun a transaction.
             meters.rolledBack();
@@ -88,17 +91,19 @@ public final class AtomicGate {
         }
     }
 
-    private Scope openAfterPools(@Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit unit) {
-        PoolOrder.Call call = hasReturned ? PoolOrder.Call.ATOMIC : PoolOrder.Call.FIRST_ATOMIC;
+    private Scope reserveConnectionsAndOpen(
+            @Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit unit) {
+        PoolOrder.Call call = hasCommitted ? PoolOrder.Call.ATOMIC : PoolOrder.Call.FIRST_ATOMIC;
         return PoolOrder.open(gate.site(), call, () -> gate.open(self, arguments, unit));
     }
 
-    private AtomicCall openPart(@Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit around) {
-        around.enter();
+    private AtomicCall openInUnit(
+            @Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit enclosing) {
+        enclosing.enter();
         try {
-            return new AtomicCall(gate.open(self, arguments, around), around, this, null, 0, 0);
+            return new AtomicCall(gate.open(self, arguments, enclosing), enclosing, this, null, 0, 0);
         } catch (Throwable refused) {
-            around.leave();
+            enclosing.leave();
             throw refused;
         }
     }
@@ -124,9 +129,10 @@ public final class AtomicGate {
         private final @Nullable AtomicMeters meters;
 
         /** The number of calls that this call represents as a timing sample; 0 if it is not timed. */
-        private final int timedFor;
+        private final int sampleWeight;
 
         private final long began;
+        /** The number of updates in the surrounding database transaction when the call began. */
         private final long outerChangesBefore;
 
         private AtomicCall(
@@ -134,13 +140,13 @@ public final class AtomicGate {
                 AtomicUnit unit,
                 AtomicGate method,
                 @Nullable AtomicMeters meters,
-                int timedFor,
+                int sampleWeight,
                 long began) {
             this.scope = scope;
             this.unit = unit;
             this.method = method;
             this.meters = meters;
-            this.timedFor = timedFor;
+            this.sampleWeight = sampleWeight;
             this.began = began;
             this.outerChangesBefore = unit.outerChanges();
         }
@@ -155,7 +161,7 @@ public final class AtomicGate {
          * transaction, its objects stay changed too, and that transaction decides for both.
          */
         public void failed(Throwable failure) {
-            if (meters != null) {
+            if (meters != null) { // The outermost call rolls back the whole unit.
                 unit.takeBack();
                 meters.rolledBack();
                 scope.failed(failure);
@@ -192,10 +198,10 @@ public final class AtomicGate {
          */
         public void succeeded(@Nullable Object result) {
             if (CopyRules.isCopied(result)) {
-                // The result may be a part of any of the locked objects.
+                // The untracked result may be a part of any of the locked objects.
                 unit.forEachLock(each -> each.returned(result));
             }
-            if (meters == null) {
+            if (meters == null) { // An enclosing call or transaction commits.
                 scope.succeeded(result);
                 unit.keptCall();
                 unit.leave();
@@ -212,11 +218,11 @@ public final class AtomicGate {
             } catch (RolledBackException byTheApplication) {
                 return;
             }
-            if (!method.hasReturned) {
-                method.hasReturned = true;
+            if (!method.hasCommitted) {
+                method.hasCommitted = true;
             }
-            if (timedFor > 0) {
-                meters.took(Environment.current().clock().nanoTime() - began, timedFor);
+            if (sampleWeight > 0) {
+                meters.took(Environment.current().clock().nanoTime() - began, sampleWeight);
             }
         }
     }

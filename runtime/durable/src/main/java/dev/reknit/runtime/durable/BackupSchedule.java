@@ -53,8 +53,10 @@ public final class BackupSchedule {
     private static final String ON_SHUTDOWN = "onShutdown";
     private static final String AT_END = "atEnd";
     private static final String MAX_RATE = "maxRate";
+    /** The names of all backup properties. */
     private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
-    private static final int MIB_PER_SECOND = 6;
+
+    private static final int DEFAULT_MIB_PER_SECOND = 6;
 
     /**
      * The delay after a failure, and before the first check for a due backup, which keeps that check out of start-up.
@@ -69,7 +71,7 @@ public final class BackupSchedule {
     private final Supplier<Store> source;
 
     /** Whether the source creates a new store each time, which must be closed. */
-    private final boolean copies;
+    private final boolean backsUpCopies;
 
     private final BackupTarget target;
     private final Object turn;
@@ -79,16 +81,16 @@ public final class BackupSchedule {
     private final boolean atEnd;
     private final long bytesPerSecond;
     private final BackupMeters meters;
-    private volatile Instant newest;
+    private volatile Instant lastCompleteBackup;
     private volatile String lastFailure = "";
 
     /** The end of the journal when the store was opened; -1 once the existing backups have been checked. */
-    private volatile long openedAt;
+    private volatile long positionAtOpening;
 
     private final Instant opened;
 
     /** Whether the application is shutting down, and waits for the backup. */
-    private volatile boolean hurries;
+    private volatile boolean isShuttingDown;
 
     private volatile boolean closed;
     private volatile @Nullable Cancellable timer;
@@ -97,12 +99,12 @@ public final class BackupSchedule {
             StoreSettings settings,
             Environment environment,
             Supplier<Store> source,
-            boolean copies,
+            boolean backsUpCopies,
             @Nullable KeyProvider keys) {
         this.name = settings.name();
         this.environment = environment;
         this.source = source;
-        this.copies = copies;
+        this.backsUpCopies = backsUpCopies;
         this.keys = keys;
         this.target = target(settings);
         this.turn = TURNS.computeIfAbsent(target.absolute(), any -> new Object());
@@ -110,10 +112,10 @@ public final class BackupSchedule {
         this.every = period.isZero() ? null : period;
         this.keep = retention(settings);
         this.atEnd = settings.flag(settings.nameOrAlias(ON_SHUTDOWN, AT_END), false);
-        this.bytesPerSecond = (long) settings.number(MAX_RATE, 0, 1 << 20, MIB_PER_SECOND) << 20;
+        this.bytesPerSecond = (long) settings.number(MAX_RATE, 0, 1 << 20, DEFAULT_MIB_PER_SECOND) << 20;
         this.opened = environment.clock().instant();
-        this.newest = opened;
-        this.openedAt = copies ? Long.MAX_VALUE : source.get().durable();
+        this.lastCompleteBackup = opened;
+        this.positionAtOpening = backsUpCopies ? Long.MAX_VALUE : source.get().durable();
         this.meters = new BackupMeters(environment.metrics(), name, this::ageSeconds);
         if (target.path() == null) {
             meters.offSite(this::ageSeconds);
@@ -121,7 +123,7 @@ public final class BackupSchedule {
     }
 
     private long ageSeconds() {
-        return closed ? 0 : since(newest).toSeconds();
+        return closed ? 0 : since(lastCompleteBackup).toSeconds();
     }
 
     private static BackupTarget target(StoreSettings settings) {
@@ -165,7 +167,7 @@ public final class BackupSchedule {
             Environment environment,
             @Nullable ClassLoader loader,
             Supplier<Store> source,
-            boolean copies) {
+            boolean backsUpCopies) {
         Stores stores = Stores.of(environment);
         StoreSettings settings = stores.part(name, PART, WORDS, loader);
         if (settings.text(TO, "").isEmpty()) {
@@ -176,10 +178,10 @@ public final class BackupSchedule {
             return null;
         }
         KeyProvider keys = FolderStoreSettings.of(stores.settings(name, loader)).keys();
-        BackupSchedule schedule = new BackupSchedule(settings, environment, source, copies, keys);
+        BackupSchedule schedule = new BackupSchedule(settings, environment, source, backsUpCopies, keys);
         Backups.schedules(environment).put(name, schedule);
         if (schedule.every != null) {
-            schedule.keepLog(0);
+            schedule.retainJournalFrom(0);
             schedule.runIn(soon(schedule.every));
         }
         return schedule;
@@ -253,12 +255,12 @@ public final class BackupSchedule {
     /** Returns the newest backup if it is younger than a period, and otherwise makes a new one. */
     private Backup backUp(BackupOptions options, Duration period) {
         synchronized (turn) {
-            try (Store copy = copies ? source.get() : null) {
+            try (Store copy = backsUpCopies ? source.get() : null) {
                 Store store = copy == null ? source.get() : copy;
-                KnownRepository known = new KnownRepository(StoreBackups.files(store), copies, target);
+                KnownRepository known = new KnownRepository(StoreBackups.files(store), backsUpCopies, target);
                 try (BackupRepository backups =
                         target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, known.id())) {
-                    backups.labelSources(copies ? "replica" : ""); // Each copy has a new id.
+                    backups.labelSources(backsUpCopies ? "replica" : ""); // Each copy has a new id.
                     Backup backup = backUp(backups, store, known, options, period);
                     lastFailure = "";
                     return backup;
@@ -276,21 +278,21 @@ public final class BackupSchedule {
         List<Details> own = Archive.detailsOf(backups, backups.sourceOf(StoreBackups.files(store))).stream()
                 .filter(each -> !each.backup().isOfReplacedStore())
                 .toList();
-        own.forEach(each -> count(each.backup()));
-        if (openedAt >= 0) {
-            spareFormerStore(backups, store, own);
-            openedAt = -1;
+        own.forEach(each -> noteIfComplete(each.backup()));
+        if (positionAtOpening >= 0) {
+            protectBackupOfFormerStore(backups, store, own);
+            positionAtOpening = -1;
         }
         boolean isDue = own.isEmpty() || !isRecent(own.get(own.size() - 1), store, period);
         Backup backup =
                 isDue ? write(backups, store, options) : own.get(own.size() - 1).backup();
-        count(backup);
-        keepLog(backup.position() + 1);
+        noteIfComplete(backup);
+        retainJournalFrom(backup.position() + 1);
         if (store.failure() == null) {
             known.remember(backups.id());
         }
         if (isDue && keep != null) {
-            List<Backup> unused = backups.keep(keep, backup.source());
+            List<Backup> unused = backups.keep(keep, backup.source()); // Deletes the expired backups.
         }
         if (isDue && backup.hasDamagedStore()) {
             throw new StoreException(
@@ -302,17 +304,17 @@ public final class BackupSchedule {
         return backup;
     }
 
-    private void count(Backup backup) {
+    private void noteIfComplete(Backup backup) {
         if (!backup.hasDamagedStore()) {
-            newest = backup.ended();
+            lastCompleteBackup = backup.ended();
         }
     }
 
     /**
-     * Protects the last backup from retention if the store has gone back without a restore, since that backup may be
+     * Protects the last backup from retention if the store is older than it without a restore, since that backup may be
      * the only copy of the former state.
      */
-    private void spareFormerStore(BackupRepository backups, Store store, List<Details> own) {
+    private void protectBackupOfFormerStore(BackupRepository backups, Store store, List<Details> own) {
         List<String> hosts = List.of("", SharedFiles.thisHost());
         List<Details> all = !own.isEmpty()
                 ? own
@@ -326,7 +328,7 @@ public final class BackupSchedule {
             return;
         }
         Backup last = all.get(all.size() - 1).backup();
-        if (last.position() > openedAt && !last.ended().isAfter(opened)) {
+        if (last.position() > positionAtOpening && !last.ended().isAfter(opened)) {
             Backup kept = last.name().isEmpty() ? backups.name(last, "former-store") : last;
             environment.publish(StoreCode.BACKUP_AHEAD_OF_STORE.at(store, name, target, kept.number(), kept.name()));
         }
@@ -344,7 +346,7 @@ public final class BackupSchedule {
         Duration age = since(last.backup().ended());
         return !age.isNegative()
                 && age.compareTo(period) < 0
-                && (copies
+                && (backsUpCopies
                         || (last.backup().position() <= store.durable()
                                 && last.info().history().id() == history(store).id()));
     }
@@ -370,16 +372,22 @@ public final class BackupSchedule {
      */
     private Throttle throttle(Store store) {
         AtomicLong seen = new AtomicLong(store.durable());
-        AtomicReference<Instant> busy = new AtomicReference<>(Instant.EPOCH);
+        AtomicReference<Instant> lastWrite = new AtomicReference<>(Instant.EPOCH);
         Instant begun = environment.clock().instant();
         return new Throttle(
                 () -> {
                     long position = store.durable();
                     if (seen.getAndSet(position) != position) {
-                        busy.set(environment.clock().instant());
+                        lastWrite.set(environment.clock().instant());
                     }
-                    boolean isLate = hurries || (every != null && since(begun).compareTo(every.dividedBy(2)) > 0);
-                    return isLate || since(Objects.requireNonNull(busy.get())).toSeconds() > 0 ? 0 : bytesPerSecond;
+                    boolean isLate =
+                            isShuttingDown || (every != null && since(begun).compareTo(every.dividedBy(2)) > 0);
+                    return isLate
+                                    || since(Objects.requireNonNull(lastWrite.get()))
+                                                    .toSeconds()
+                                            > 0
+                            ? 0
+                            : bytesPerSecond;
                 },
                 SystemTime.INSTANCE);
     }
@@ -406,21 +414,21 @@ public final class BackupSchedule {
         return keys;
     }
 
-    private void keepLog(long from) {
-        if (every != null && !copies) {
+    private void retainJournalFrom(long from) {
+        if (every != null && !backsUpCopies) {
             Stores.of(environment).keepLog(name, from);
         }
     }
 
     private void report(RuntimeException failure) {
-        environment.publish(StoreCode.BACKUP_FAILED.at(copies ? name : source.get(), name, target, failure));
+        environment.publish(StoreCode.BACKUP_FAILED.at(backsUpCopies ? name : source.get(), name, target, failure));
     }
 
     /** Called at shutdown, after the last checkpoints are written. */
     public void end() {
-        hurries = true;
+        isShuttingDown = true;
         // If the application has not run long enough for a scheduled backup, make any overdue backup now.
-        Duration period = atEnd ? Duration.ZERO : openedAt >= 0 ? every : null;
+        Duration period = atEnd ? Duration.ZERO : positionAtOpening >= 0 ? every : null;
         if (period != null && !closed) {
             try {
                 Backup unused = backUp(BackupOptions.DEFAULTS, period);

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location of a backup repository: a folder, or the URL of remote storage.
+ * The location of a backup repository: a folder, or the URL of remote storage (a <i>site</i>).
  *
  * @hidden Internal; not part of the API.
  */
@@ -65,6 +65,8 @@ public final class BackupTarget {
     public Folder read(String shipped) {
         Path path = path();
         try {
+            // Read a local folder directly if it is missing or has backup files, unless the caller names a shipped
+            // repository and the folder is also a site.
             return path != null
                             && (!Files.isDirectory(path)
                                     || (SharedFiles.list(path).stream().anyMatch(BackupFile::isStored)
@@ -95,7 +97,7 @@ public final class BackupTarget {
         }
     }
 
-    /** Opens the newest state that was shipped here; null if there is none. Released, but {@link #site} replaces it. */
+    /** Opens the newest state that was shipped here; null if there is none. For compatibility; use {@link #site}. */
     public @Nullable Folder readShippedStore() {
         try (Standby site = site()) {
             return site == null ? null : SiteRepositories.readStore(location.text(), loader);
@@ -107,7 +109,7 @@ public final class BackupTarget {
     /**
      * Locks the repository for writing, and creates it if necessary.
      *
-     * @param knownId as for {@link BackupRepository#expect}
+     * @param knownId the id that the repository must have; empty to accept any
      */
     public BackupRepository write(@Nullable KeyProvider keys, InstantSource clock, Duration wait, String knownId) {
         Path path = path();

@@ -54,6 +54,6 @@ public final class Backups {
      */
     public static BackupRepository open(String address, @Nullable KeyProvider keys) {
         return new BackupTarget(address, Thread.currentThread().getContextClassLoader())
-                .write(keys, InstantSource.system(), BackupTarget.LOCK_WAIT, "");
+                .write(keys, InstantSource.system(), BackupTarget.LOCK_WAIT, /* knownId= */ "");
     }
 }

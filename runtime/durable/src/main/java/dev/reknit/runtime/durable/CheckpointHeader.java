@@ -8,10 +8,10 @@ import java.util.Arrays;
  * The first record of a checkpoint.
  *
  * @param identity the identity of the object
- * @param number the object's number in the journal; 0 if it is not declared there
+ * @param number the id by which journal records refer to the object; 0 if the journal has not declared one
  * @param hash the running hash of its journaled commands
- * @param root the object's number in the records that follow
- * @param base the number of the snapshot that it builds on; 0 for a full checkpoint
+ * @param root the part number of the durable object itself in the records that follow
+ * @param base the number of the checkpoint file that it builds on; 0 for a full checkpoint
  * @param clean whether it was written during a clean shutdown
  * @param failures the number of runs of the application that ended without a clean shutdown
  * @param runMillis the total duration of all runs
@@ -22,7 +22,7 @@ public record CheckpointHeader(
     /** The type of the record. */
     public static final int TYPE = 1;
 
-    private static final int CLEAN = 2;
+    private static final int CLEAN = 2; // A bit of the flags byte, beside Identity.HAS_KEY.
 
     /** Returns whether the checkpoint is full, and so builds on no other. */
     public boolean isFull() {

@@ -34,7 +34,7 @@ public record CheckpointStatus(
     /**
      * A checkpoint that was written.
      *
-     * @param number of the snapshot in the store
+     * @param number the number of its file in the store
      * @param time the time at which it was written
      * @param full whether it is full rather than incremental
      * @param bytes its size

@@ -57,7 +57,8 @@ public final class Checkpoints {
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be opened or read
      */
     public static <T> T get(Class<T> type, Object key) {
-        return type.cast(Objects.requireNonNull(keyed(type).get(Objects.requireNonNull(key, "key"), null, true)));
+        return type.cast(
+                Objects.requireNonNull(keyed(type).get(Objects.requireNonNull(key, "key"), null, /* creates= */ true)));
     }
 
     /**
@@ -72,8 +73,8 @@ public final class Checkpoints {
      * @throws IllegalStateException if the factory returns an object with another key
      */
     public static <T, K> T get(Class<T> type, K key, Function<? super K, ? extends T> factory) {
-        return type.cast(
-                Objects.requireNonNull(keyed(type).get(Objects.requireNonNull(key, "key"), untyped(factory), true)));
+        return type.cast(Objects.requireNonNull(
+                keyed(type).get(Objects.requireNonNull(key, "key"), untyped(factory), /* creates= */ true)));
     }
 
     /**
@@ -87,13 +88,14 @@ public final class Checkpoints {
      * @throws IllegalArgumentException if the class has a key, or no constructor without parameters
      */
     public static <T> T singleton(Class<T> type) {
-        return type.cast(Objects.requireNonNull(keyless(type).get(KeyedObjects.NO_KEY, null, true)));
+        return type.cast(Objects.requireNonNull(keyless(type).get(KeyedObjects.NO_KEY, null, /* creates= */ true)));
     }
 
     /** As {@link #singleton(Class)}, with a factory that constructs the object each time it has to be loaded. */
     public static <T> T singleton(Class<T> type, Supplier<? extends T> factory) {
         Objects.requireNonNull(factory, "factory");
-        return type.cast(Objects.requireNonNull(keyless(type).get(KeyedObjects.NO_KEY, any -> factory.get(), true)));
+        return type.cast(Objects.requireNonNull(
+                keyless(type).get(KeyedObjects.NO_KEY, any -> factory.get(), /* creates= */ true)));
     }
 
     /**
@@ -101,13 +103,14 @@ public final class Checkpoints {
      * exists once it has been changed for the first time. A transaction also finds the new objects that it has locked.
      */
     public static <T> Optional<T> find(Class<T> type, Object key) {
-        return Optional.ofNullable(type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), null, false)));
+        return Optional.ofNullable(
+                type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), null, /* creates= */ false)));
     }
 
     /** As {@link #find(Class, Object)}, with a factory as for {@link #get(Class, Object, Function)}. */
     public static <T, K> Optional<T> find(Class<T> type, K key, Function<? super K, ? extends T> factory) {
         return Optional.ofNullable(
-                type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), untyped(factory), false)));
+                type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), untyped(factory), /* creates= */ false)));
     }
 
     /**
@@ -154,7 +157,7 @@ public final class Checkpoints {
         if (limit < 1) {
             throw new IllegalArgumentException("limit = " + limit + "; allowed: 1 or more");
         }
-        KeyedObjects unused = keyed(type);
+        KeyedObjects unused = keyed(type); // Throws if the class has no key.
         DurableClass durable = DurableGate.type(type);
         return home(durable).keys(durable, after, limit);
     }
@@ -217,7 +220,7 @@ public final class Checkpoints {
         if (replicated != null) {
             return CompletableFuture.runAsync(replicated.store()::save);
         }
-        return durable(object).checkpointer().request(CheckpointReason.ASKED, true);
+        return durable(object).checkpointer().request(CheckpointReason.ASKED, /* evenIfUnchanged= */ true);
     }
 
     /**
@@ -296,7 +299,7 @@ public final class Checkpoints {
                 if (durable == null || durable.context().isGone()) {
                     environment.remove(this);
                 } else if (when.test(event)) {
-                    var unused = durable.checkpointer().request(CheckpointReason.EVENT, false);
+                    var unused = durable.checkpointer().request(CheckpointReason.EVENT, /* evenIfUnchanged= */ false);
                 }
             }
         });
@@ -353,7 +356,7 @@ public final class Checkpoints {
         }
         DurableObject durable = durable(object);
         CheckpointWriter.checkOutsideCalls();
-        MovableObject movable = MovableObject.of(object);
+        MovableObject movable = MovableObject.of(object); // Null unless several processes share it.
         if (movable != null) {
             movable.release();
         } else {

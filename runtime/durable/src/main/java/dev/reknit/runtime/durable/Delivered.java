@@ -65,16 +65,17 @@ public abstract class Delivered {
     abstract void retried(String outbox, String id);
 
     static boolean retried(Object owner, String outbox, String id) {
-        return RETRIED.run(owner, it -> it.resolve(id, true), outbox, id);
+        return RETRIED.run(owner, it -> it.resolve(id, /* retries= */ true), outbox, id);
     }
 
     @Journaled(name = "reknit.dropped")
     abstract void dropped(String outbox, String id);
 
     static boolean dropped(Object owner, String outbox, String id) {
-        return DROPPED.run(owner, it -> it.resolve(id, false), outbox, id);
+        return DROPPED.run(owner, it -> it.resolve(id, /* retries= */ false), outbox, id);
     }
 
+    /** One delivery method: its annotated declaration, the implementation that a replay calls, and its gate. */
     private record Operation(Method method, MethodHandle call, JournalGate gate) {
         static Operation of(String name, Class<?>... parameters) {
             MethodType declared = MethodType.methodType(void.class, parameters);
@@ -96,7 +97,7 @@ public abstract class Delivered {
             boolean changed;
             try {
                 StateWriter arguments = running.arguments();
-                if (arguments != null) {
+                if (arguments != null) { // The call is logged as a command.
                     for (String each : values) {
                         arguments.putReference(each);
                     }

@@ -42,7 +42,7 @@ public final class Delivery<T> {
     private static final long KEYED_IDLE_MILLIS = 5;
 
     private static final long LONGEST_WAIT_SECONDS = 30;
-    private static final long UNSETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long BUSY_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LONGEST_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -81,6 +81,7 @@ public final class Delivery<T> {
                 1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
         thread.allowCoreThreadTimeOut(true);
         Delivery<T> earlier = outbox.delivery();
+        // Only the lock of a shared object has SharedOutboxes. After a reload, keep the earlier delegate.
         this.shared = !(owner.lock().residence() instanceof SharedOutboxes object)
                 ? null
                 : earlier != null && earlier.shared != null
@@ -163,6 +164,7 @@ public final class Delivery<T> {
             return;
         }
         try {
+            // The executor has one thread, so an empty task ends after the deliveries before it.
             Object unused = thread.submit(() -> {}).get(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException kept) {
             Thread.currentThread().interrupt();
@@ -195,7 +197,7 @@ public final class Delivery<T> {
         try {
             while (deliverNext()) {}
         } catch (StoreException unavailable) {
-            if (owner.store().storage().failure() == null) {
+            if (owner.store().storage().failure() == null) { // An outage may end, whereas a failure is final.
                 pause(FIRST_DELAY_NANOS);
             }
         } catch (FaultToleranceException | IllegalStateException closed) {
@@ -241,15 +243,15 @@ public final class Delivery<T> {
         }
         long position;
         T next;
-        if (!owner.lock().await()) {
-            var unused = environment.scheduler().schedule(UNSETTLED_NANOS, this::begin);
+        if (!owner.lock().await()) { // Acquires the lock, unless a transaction holds it for too long.
+            var unused = environment.scheduler().schedule(BUSY_RETRY_NANOS, this::begin);
             return null;
         }
         try {
             next = owner.state() == ObjectState.READY ? outbox.next() : null;
             position = owner.journal().last();
-            if (next != null && !owner.isSettled()) {
-                var unused = environment.scheduler().schedule(UNSETTLED_NANOS, this::begin);
+            if (next != null && !owner.isSettled()) { // An enclosing call may still roll the message back.
+                var unused = environment.scheduler().schedule(BUSY_RETRY_NANOS, this::begin);
                 return null;
             }
         } finally {

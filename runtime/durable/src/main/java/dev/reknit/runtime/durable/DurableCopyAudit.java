@@ -46,13 +46,14 @@ public final class DurableCopyAudit implements CopyAudit, StoreLayout.JournalPru
                 | IllegalArgumentException e) {
             return List.of(); // The application writes records of its own through the store SPI.
         }
-        // If the number of a lost checkpoint was reused, only its object shows the loss.
+        // If a later file has reused the number of a lost checkpoint, no file seems missing, but an object is lost.
         return found.missing().isEmpty() && !found.lost().isEmpty()
                 ? List.of(Flaw.damaged(
                         Snapshot.file(0), 0, "no checkpoint is left of " + StoreRestore.some(found.lost())))
                 : found.missing();
     }
 
+    /** Also true if the journal is pruned or damaged. Records of runs and declarations change no object. */
     @Override
     public boolean hasChangesAfter(long position, Folder store, @Nullable KeyProvider keys) {
         StoreView view = StoreView.of(store, keys);
@@ -68,6 +69,7 @@ public final class DurableCopyAudit implements CopyAudit, StoreLayout.JournalPru
         return isFound.get();
     }
 
+    /** Returns the problems of the broken backups, and the time of the store's newest usable backup. */
     @Override
     public Repository repository(Folder repository, Folder store, @Nullable KeyProvider keys) {
         BackupRepository backups = BackupRepository.open(repository, keys);

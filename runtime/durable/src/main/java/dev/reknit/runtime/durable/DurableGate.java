@@ -72,6 +72,7 @@ public final class DurableGate {
     @Internal
     public static DurableClass type(Class<?> type) {
         try {
+            // Runs the static initializer, which creates the gate.
             Class<?> unused = Class.forName(type.getName(), true, type.getClassLoader());
         } catch (ClassNotFoundException hidden) {
             // A hidden class was initialized when it was defined.
@@ -116,7 +117,7 @@ public final class DurableGate {
         switch (subclasses.get(of)) {
             case MADE -> Durables.of(Environment.current()).constructedByContainer(self, type());
             case UNWOVEN -> refuseChanges(self);
-            case DURABLE_BY_ITSELF, PASSES_ON -> {}
+            case DURABLE_BY_ITSELF, PASSES_ON -> {} // It has its own gate, or only delegates to another object.
         }
     }
 

@@ -32,6 +32,7 @@ public record Identity(String name, @Nullable String key) {
         return new Identity(named.name(), named.key());
     }
 
+    /** Converts this to the type that the journal's index uses. */
     public LogIndex.Named inLog() {
         return new LogIndex.Named(name, key);
     }
@@ -41,6 +42,7 @@ public record Identity(String name, @Nullable String key) {
         return new Member(name, key);
     }
 
+    /** Returns the flag that the caller has to store, and to pass to {@link #read}. */
     public int flag() {
         return key == null ? 0 : HAS_KEY;
     }

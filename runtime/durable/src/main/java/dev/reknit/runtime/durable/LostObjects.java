@@ -29,7 +29,7 @@ public final class LostObjects {
     private final StoreIndex index;
     private final CheckpointDirectory directory;
     private final CheckpointIndex checkpointIndex;
-    private final Set<Identity> renamed = new HashSet<>();
+    private final Set<Identity> formerIdentities = new HashSet<>();
     private final List<MissingCheckpoint> missing;
 
     private LostObjects(Store store) {
@@ -40,7 +40,8 @@ public final class LostObjects {
         directory
                 .all()
                 .forEach((identity, entry) -> entry.formerNames().forEach(former -> {
-                    renamed.add(identity.named(former));
+                    formerIdentities.add(identity.named(former));
+                    // The checkpoints under a former class name belong to the renamed object.
                     checkpointIndex.pass(identity.named(former), identity);
                 }));
         missing = index.missingCheckpoints();
@@ -61,16 +62,16 @@ public final class LostObjects {
      */
     public static Findings findings(Store store) {
         LostObjects all = new LostObjects(store);
-        List<Flaw> packs = all.index.finder().missing();
+        List<Flaw> missingPacks = all.index.finder().missing();
         // Without all packs, it is unknown which files an object needs.
-        return packs.isEmpty()
+        return missingPacks.isEmpty()
                 ? new Findings(
                         Stream.concat(
                                         all.index.finder().lostBlocks().stream(),
                                         all.missing.stream().map(MissingCheckpoint::flaw))
                                 .toList(),
                         all.find())
-                : new Findings(packs, List.of());
+                : new Findings(missingPacks, List.of());
     }
 
     /**
@@ -95,11 +96,11 @@ public final class LostObjects {
         Set<Identity> owners = new LinkedHashSet<>();
         all.missing.forEach(each -> owners.add(each.owner()));
         owners.removeAll(lost);
-        owners.forEach(all::missNone);
+        owners.forEach(all::forgetMissingCheckpoints);
     }
 
     /** Deletes the checkpoints that build on a missing one, since they are unusable and would keep referring to it. */
-    private void missNone(Identity owner) {
+    private void forgetMissingCheckpoints(Identity owner) {
         List<StoredCheckpoint> left = new ArrayList<>();
         for (StoredCheckpoint each : checkpointIndex.of(owner)) {
             if (checkpointIndex.chain(each) == null) {
@@ -108,6 +109,7 @@ public final class LostObjects {
                 left.add(each);
             }
         }
+        // The directory is the journal's list of each object's checkpoints.
         store.awaitDurable(directory.enter(store, owner, 0, left));
     }
 
@@ -125,12 +127,13 @@ public final class LostObjects {
         objects.forEach(each -> checkpointIndex.of(each).forEach(left -> store.deleteSnapshot(left.snapshot())));
     }
 
+    /** Logs the removal of an object under its current and former names, and returns the record's position. */
     private long appendTombstone(Identity identity) {
         long number = index.source(identity, index.leases().current()).number();
         Map<Identity, Set<Long>> names = new LinkedHashMap<>();
         names.put(identity, number == 0 ? Set.of() : Set.of(number));
         index.resolver().aliases(identity).forEach(each -> names.put(each, Set.of()));
-        return directory.giveUp(store, names, false);
+        return directory.giveUp(store, names, /* erases= */ false);
     }
 
     private List<Identity> find() {
@@ -138,10 +141,10 @@ public final class LostObjects {
         // Only damage can leave an object declared in the log without a creation record, files or an entry in a pack.
         if (index.access() != null && !index.access().lostRecords().isEmpty()) {
             index.log().names((name, key) -> needFiles.add(new Identity(name, key)));
-            needFiles.removeAll(renamed);
+            needFiles.removeAll(formerIdentities);
         }
         index.leases().current().forEachIntact(each -> {
-            if (!each.isSelfContained() && !renamed.contains(each.identity())) {
+            if (!each.isSelfContained() && !formerIdentities.contains(each.identity())) {
                 needFiles.add(each.identity());
             }
         });

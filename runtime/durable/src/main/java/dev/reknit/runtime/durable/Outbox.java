@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the messages
  */
 public final class Outbox<T> implements Tracked, Saveable, Marked {
+    // This class is not woven, so it declares by hand the reknit$ members that the weaver would add.
     private static final String reknit$copied = "";
     private static final String reknit$state = "dev.reknit.runtime.durable.Outbox\n=messages Ljava/util/Queue;\n"
             + "=deadLetters Ljava/util/Queue;\n=failedAttempts Ljava/util/Queue;\n";
@@ -193,7 +194,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
      * @throws IllegalStateException if the object is released, or is still being constructed
      */
     public boolean retry(String id) {
-        return resolveDurably(id, true);
+        return resolveDurably(id, /* retries= */ true);
     }
 
     /**
@@ -203,7 +204,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
      * @throws IllegalStateException if the object is released, or is still being constructed
      */
     public boolean drop(String id) {
-        return resolveDurably(id, false);
+        return resolveDurably(id, /* retries= */ false);
     }
 
     private boolean resolveDurably(String id, boolean retries) {
@@ -255,6 +256,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         return removeNext();
     }
 
+    /** Removes a dead letter, and queues its message again if {@code retries}. False if the id is unknown. */
     boolean resolve(String id, boolean retries) {
         for (Iterator<DeadLetter<T>> all = deadLetters.iterator(); all.hasNext(); ) {
             DeadLetter<T> each = all.next();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>An object of a shared store is brought up to date in the same way, and the method sees only committed state.
+ * <p>An object of a shared store (a {@link MovableObject}) is updated likewise, and shows only committed state.
  *
  * <p>Safe for use by several threads.
  *
@@ -58,10 +58,10 @@ public final class ReadGate {
     private final Map<String, Reader> readers = new ConcurrentHashMap<>();
 
     /**
-     * Whether any object of the class is replicated or movable. Not volatile: the object's constructor sets it, so
+     * Whether any object of the class is replicated or shared. Not volatile: the object's constructor sets it, so
      * every thread that has the object sees it.
      */
-    private boolean replicated;
+    private boolean isSwitchedOn;
 
     /** A read-only method with its gate. The handle {@code body} takes the object and an array of arguments. */
     private record Reader(CheckpointGate gate, MethodHandle body) {}
@@ -90,7 +90,7 @@ public final class ReadGate {
     public static boolean switchOn(Class<?> type) {
         ReadGate gate = GATES.get(type).get();
         if (gate != null) {
-            gate.replicated = true;
+            gate.isSwitchedOn = true;
         }
         return gate != null;
     }
@@ -105,13 +105,15 @@ public final class ReadGate {
         List<Method> methods = List.of(type.getDeclaredMethods());
         for (Method method : methods) {
             int modifiers = method.getModifiers();
-            boolean isOpen = (modifiers & (Modifier.STATIC | Modifier.PRIVATE | Modifier.ABSTRACT)) == 0
+            boolean needsScope = (modifiers & (Modifier.STATIC | Modifier.PRIVATE | Modifier.ABSTRACT)) == 0
                     && (!hasGate || Modifier.isNative(modifiers))
                     && !method.isSynthetic()
                     && !LOCAL_NAMES.contains(method.getName())
                     && !method.getName().startsWith(GuardedMethod.BODY_PREFIX);
+            // If a method has a scope, the weaver has moved its body to a method with this name.
             String body = GuardedMethod.BODY_PREFIX + method.getName();
-            if (isOpen && methods.stream().noneMatch(other -> other.getName().equals(body))) {
+            if (needsScope
+                    && methods.stream().noneMatch(other -> other.getName().equals(body))) {
                 return method;
             }
         }
@@ -119,16 +121,16 @@ public final class ReadGate {
     }
 
     /**
-     * Returns whether a method must delegate its call to {@link #read}. Also reports {@linkplain EarlyReads early
-     * reads}.
+     * Returns whether a method must delegate its call to {@link #read}. Also lets {@link EarlyReads} report a read of
+     * changes that are not durable yet.
      */
     public boolean hasToAsk(Object self) {
-        MovableObject movable = replicated ? MovableObject.of(self) : null;
+        MovableObject movable = isSwitchedOn ? MovableObject.of(self) : null;
         if (movable != null) {
             return !movable.isUsedByThisThread();
         }
         EarlyReads.reading(self, ReadGate.class);
-        return replicated && isCalledFromOutside(self);
+        return isSwitchedOn && isCalledFromOutside(self);
     }
 
     private static boolean isCalledFromOutside(Object self) {
@@ -159,7 +161,7 @@ public final class ReadGate {
             MethodHandle body = reader.body;
             return movable.read(object -> (Object) body.invokeExact(object, arguments));
         }
-        Object around = READ.get();
+        Object enclosing = READ.get();
         Scope scope = reader.gate.open(self, null);
         Object result;
         try {
@@ -169,7 +171,7 @@ public final class ReadGate {
             scope.failed(failure);
             throw failure;
         } finally {
-            READ.set(around);
+            READ.set(enclosing);
         }
         scope.succeeded();
         return result;
@@ -183,7 +185,7 @@ public final class ReadGate {
                 body.startsWith(GuardedMethod.BODY_PREFIX) ? body.substring(GuardedMethod.BODY_PREFIX.length()) : body;
         MethodType type = MethodType.fromMethodDescriptorString(descriptor, owner.getClassLoader());
         return new Reader(
-                CheckpointGate.ofAttempts(lookup, name, descriptor, false),
+                CheckpointGate.ofAttempts(lookup, name, descriptor, /* withArguments= */ false),
                 lookup.findSpecial(owner, body, type, owner)
                         .asFixedArity()
                         .asType(MethodType.genericMethodType(type.parameterCount() + 1))

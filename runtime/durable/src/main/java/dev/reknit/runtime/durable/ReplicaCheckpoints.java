@@ -107,7 +107,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
                 data.get(bytes);
                 if (type == CALL) {
                     later.add(new TimedCall(0, millis, bytes));
-                } else if (number > 1) {
+                } else if (number > 1) { // The first record is the header.
                     records.record(type, bytes, bytes.length);
                 }
             });
@@ -131,11 +131,13 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         return store.contents().source(identity, store.contents().leases().current());
     }
 
+    /** Merges an object's files and journal records in memory, as a compaction would. */
     private PackedObject compact(Identity identity) {
-        return new ObjectCompaction(identity, source(identity), store.storage().durable(), true)
-                .run(Long.MAX_VALUE, false);
+        return new ObjectCompaction(identity, source(identity), store.storage().durable(), /* isPassive= */ true)
+                .run(Long.MAX_VALUE, /* copiesFile= */ false);
     }
 
+    /** Returns whether an object has a state, no unmerged commands, and no undecided transaction. */
     private boolean isReadable(PackedObject object) {
         return object.records().isEmpty()
                 && (object.image() != null || chain(object.identity()) != null)
@@ -144,6 +146,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
                         .noneMatch(each -> each.object() == object.number());
     }
 
+    /** Returns the newest checkpoint file and those that it builds on; null if recovery would not start there. */
     private @Nullable List<StoredCheckpoint> chain(Identity identity) {
         ObjectSource source = source(identity);
         RecoveryRule.Base base = source.base();

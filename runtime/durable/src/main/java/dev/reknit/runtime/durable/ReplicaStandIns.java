@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the classes of a replicated store's objects, and replays their calls on {@link StandIn}s. Thread-safe.
  *
+ * <p>A stand-in is a temporary instance of an object that the application has not constructed in this process. A {@link
+ * Member} is the name and key of an object, not a member of the cluster.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class ReplicaStandIns {
@@ -73,6 +76,7 @@ public final class ReplicaStandIns {
             classes.getOrDefault(object.name(), Optional.empty())
                     .map(type -> StandInFactories.of(Durables.of(environment), type))
                     .ifPresent(factory -> {
+                        // Accept the factory only if a trial shows that it uses no other durable object.
                         StandIn trial = standIn(object);
                         var unused =
                                 trial.replay(() -> factory.construct(object.key()), new Saved(state, 0, List.of()));

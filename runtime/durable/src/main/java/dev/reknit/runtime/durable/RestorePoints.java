@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * references to them become stale. Calls wait meanwhile. Methods with {@link dev.reknit.AfterRecovery} are called. An
  * {@link Outbox} keeps the messages that it has now.
  *
- * <p>Every object that has shared a transaction with it since is restored to just before that transaction,
+ * <p>Every object that took part in a later transaction with it is restored to just before that transaction,
  * transitively. These partners must be alive, be in the same store, and have an earlier checkpoint. The restore is one
  * transaction, and is durable when the call returns.
  *
@@ -52,6 +52,7 @@ public final class RestorePoints {
 
     /** Writes a checkpoint, as {@link Checkpoints#checkpoint} does. */
     public static RestorePoint create(Object object) {
+        // In a shared store, whileLocked holds the object's row. Otherwise it only runs the task.
         return MovableObject.whileLocked(object, () -> {
             DurableObject durable = durable(object);
             Checkpoints.checkpoint(object);

@@ -56,10 +56,12 @@ public final class StoreBackups {
             return position == Long.MAX_VALUE;
         }
 
+        /** Returns whether the <i>backup</i> precedes this moment: it is intact, and contains nothing later. */
         public boolean isBefore(Backup backup) {
             return !backup.ended().isAfter(time) && backup.position() <= position && !backup.hasDamagedStore();
         }
 
+        /** Returns whether the <i>backup</i> follows this moment, and so contains everything up to it. */
         public boolean isBehind(Backup backup) {
             return isTime() ? backup.begun().isAfter(time) : backup.position() >= position;
         }
@@ -95,6 +97,7 @@ public final class StoreBackups {
         return Archive.backupsOf(backups, source);
     }
 
+    /** Returns the failure for a moment that the backups do not cover. */
     public static StoreException nowhere(BackupRepository backups, String source, Moment moment, String why) {
         return Archive.nowhere(backups, source, moment, why);
     }

@@ -56,6 +56,10 @@ import org.jspecify.annotations.Nullable;
  * applications cannot open the store; an interrupted restore must be run again, with {@link #replacing}. Failures are
  * reported as {@link StoreException}. Not thread-safe.
  *
+ * <p>A {@link History} is a branch of the journal; each restore begins a new one. A <i>site</i> is the target of log
+ * shipping. An {@link Archive} has the files around the requested moment, and its {@link Timeline} gives each object a
+ * {@link Recipe}: the checkpoints and records that make up its state at that moment.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class StoreRestore {
@@ -85,7 +89,7 @@ public final class StoreRestore {
          * Called before the target is modified. An exception ends the restore.
          *
          * @param next the history of the restored store; null if only objects are restored
-         * @param files the files of the restored store, if it is a backup as it is; otherwise null
+         * @param files the files of the restored store, if they are those of one backup; otherwise null
          */
         @SuppressWarnings("exports")
         void beforeWrite(Folder target, @Nullable History next, @Nullable Folder files) throws IOException;
@@ -202,7 +206,7 @@ public final class StoreRestore {
             throw Archive.nowhere(backups, source, Moment.of(backup), "it was deleted meanwhile");
         }
         try (Folder files = state.files()) {
-            if (hasStore(new UnfinishedRestore(target))) {
+            if (hasReplaceableStore(new UnfinishedRestore(target))) {
                 refuseDamaged(backup, files);
             }
             String copyId = continuedCopyId();
@@ -263,7 +267,8 @@ public final class StoreRestore {
     public long all(Moment moment, Folder target) {
         try {
             // In the middle of a staged replacement, its marker may be the only sign of the store.
-            boolean hasStore = hasStore(StagedFolder.isInterrupted(target) ? target : new UnfinishedRestore(target));
+            boolean hasStore =
+                    hasReplaceableStore(StagedFolder.isInterrupted(target) ? target : new UnfinishedRestore(target));
             if (hasStore) {
                 StagedFolder.finishInterrupted(target);
             }
@@ -289,6 +294,7 @@ public final class StoreRestore {
         }
     }
 
+    /** Sets {@link #reachedOnly} if the archive's journal ends before the requested moment. */
     private void noteReach(Archive archive, @Nullable Timeline timeline) {
         boolean reaches = timeline == null ? archive.asOf().equals(Instant.MAX) : archive.reachesMoment(timeline);
         Backup base = archive.state().base();
@@ -327,7 +333,7 @@ public final class StoreRestore {
      */
     private long all(Archive archive, Timeline timeline, Folder target, boolean isStaged) throws IOException {
         requireComplete(archive, timeline);
-        Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline));
+        Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needlessFiles(archive, timeline));
         isExact = !archive.lacksErasedRecords(timeline, null);
         History branched = archive.history()
                 .branch(cause(target), timeline.last(), asOf(archive.moment()), knownHistories(target));
@@ -398,15 +404,16 @@ public final class StoreRestore {
 
     /** Removes the objects that were declared but not yet saved at the moment, and those that were deleted by then. */
     private void eraseAbsent(Timeline timeline, long from, Folder folder) throws IOException {
-        Map<Long, Long> unborn = new HashMap<>();
+        Map<Long, Long> neverSaved = new HashMap<>();
         for (ObjectHistory each : timeline.objects()) {
             long number = each.createdAs(timeline.last());
             if (number != 0 && !timeline.of(each.identity()).exists()) {
-                unborn.put(number, Long.MAX_VALUE);
+                neverSaved.put(number, Long.MAX_VALUE);
             }
         }
-        if (!unborn.isEmpty()) {
-            StoreFiles.erase(folder, Collections.min(unborn.keySet()), keys, RecordErasure.ofObjects(Map.of(), unborn));
+        if (!neverSaved.isEmpty()) {
+            StoreFiles.erase(
+                    folder, Collections.min(neverSaved.keySet()), keys, RecordErasure.ofObjects(Map.of(), neverSaved));
         }
         if (timeline.erasures().values().stream().anyMatch(each -> each > from && each <= timeline.last())) {
             ErasedObjects.eraseAgain(folder, keys);
@@ -414,7 +421,7 @@ public final class StoreRestore {
     }
 
     /** Returns the snapshot files that did not belong to the store at the restored point in time. */
-    private Set<String> needless(Archive archive, Timeline timeline) throws IOException {
+    private Set<String> needlessFiles(Archive archive, Timeline timeline) throws IOException {
         Set<String> needless = new HashSet<>(archive.state().history().list());
         archive.state().files().list().forEach(needless::remove);
         boolean hasBegun = false;
@@ -422,7 +429,7 @@ public final class StoreRestore {
             Recipe recipe = timeline.of(each.identity());
             hasBegun |= recipe.exists() || each.isRemovedBy(timeline.last());
             if (recipe.exists()) {
-                check(recipe, archive.moment());
+                requireCheckpoints(recipe, archive.moment());
             }
             recipe.base().files().forEach(file -> needless.remove(Snapshot.file(file.number())));
             each.obsoleteAt(timeline.last()).forEach(file -> needless.add(Snapshot.file(file.number())));
@@ -433,7 +440,8 @@ public final class StoreRestore {
         return needless;
     }
 
-    private void check(Recipe recipe, Moment moment) {
+    /** Throws if a needed checkpoint is missing, and notes the object if its state is {@link #uncertain}. */
+    private void requireCheckpoints(Recipe recipe, Moment moment) {
         if (!recipe.isKnown()) {
             throw Archive.nowhere(
                     backups,
@@ -449,7 +457,7 @@ public final class StoreRestore {
 
     private UnfinishedRestore copy(Folder files, Folder target) throws IOException {
         UnfinishedRestore folder = new UnfinishedRestore(target);
-        if (hasStore(folder)) {
+        if (hasReplaceableStore(folder)) {
             readAll(files);
         }
         folder.begin("");
@@ -458,7 +466,8 @@ public final class StoreRestore {
         return folder;
     }
 
-    private boolean hasStore(Folder folder) throws IOException {
+    /** Returns whether a folder has a store. Throws if it has one that must not be replaced. */
+    private boolean hasReplaceableStore(Folder folder) throws IOException {
         boolean has = folder.list().stream().anyMatch(StoreLayout::isData);
         if (has && !replace) {
             throw new StoreException(
@@ -491,14 +500,14 @@ public final class StoreRestore {
         try {
             UnfinishedRestore folder = new UnfinishedRestore(target);
             ObjectImport writer = new ObjectImport(folder, keys, moment);
-            boolean isNew = !hasStore(folder) || writer.wasNew();
+            boolean isNew = !hasReplaceableStore(folder) || writer.wasNew();
             List<Identity> written = isNew ? List.of() : writer.finishWritten(wanted);
             if (!written.isEmpty()) {
                 return written;
             }
-            Store there = isNew ? null : StoreView.of(folder, keys);
+            Store existingStore = isNew ? null : StoreView.of(folder, keys);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
-            Archive joined = there == null ? null : search.before(there, declaredHistory);
+            Archive joined = existingStore == null ? null : search.before(existingStore, declaredHistory);
             if (joined == null && !isNew && !alone) {
                 throw Timeline.refused(
                         "The object",
@@ -509,13 +518,13 @@ public final class StoreRestore {
             try (Archive archive = joined != null
                     ? joined
                     : search.until(new SourceCopies(backups, source).atSite(shipped), declaredHistory)) {
-                Timeline timeline = archive.timeline(joined == null ? null : there, null);
+                Timeline timeline = archive.timeline(joined == null ? null : existingStore, null);
                 noteReach(archive, timeline);
                 requireComplete(archive, timeline);
-                Identity identity = only(timeline, wanted, moment);
+                Identity identity = onlyMatch(timeline, wanted, moment);
                 List<Recipe> recipes =
                         isNew || alone ? List.of(timeline.of(identity)) : timeline.withPartners(identity);
-                recipes.forEach(each -> check(each, moment));
+                recipes.forEach(each -> requireCheckpoints(each, moment));
                 isExact = !archive.lacksErasedRecords(timeline, recipes);
                 safeguard.beforeWrite(target, null, null);
                 writer.write(
@@ -529,7 +538,7 @@ public final class StoreRestore {
         }
     }
 
-    private static Identity only(Timeline timeline, Predicate<Identity> wanted, Moment moment) {
+    private static Identity onlyMatch(Timeline timeline, Predicate<Identity> wanted, Moment moment) {
         if (!moment.isTime() && timeline.last() < moment.position()) {
             throw Timeline.refused(
                     "The object",
@@ -551,6 +560,7 @@ public final class StoreRestore {
                 .filter(wanted.and(each -> timeline.of(each).exists()));
     }
 
+    /** Lists the first few objects, for a message. */
     public static String some(List<Identity> objects) {
         return some(objects.stream());
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredStates {
     private final Instant time;
     private final Timeline timeline;
-    private final long last;
+    private final long last; // The last journal position to include.
 
     /**
      * The state of one object.
@@ -46,7 +46,7 @@ public final class StoredStates {
      * @param checkpoint the number of the newest file that was read; 0 for none
      * @param commits how many commits of the log were applied after that file
      * @param pendingCommands how many later calls only the application can replay
-     * @param isRetained false if a file or a part of the log is gone that the state needs
+     * @param isRetained false if the state needs a file or journal records that are gone
      */
     public record StoredState(
             Identity identity,
@@ -104,7 +104,7 @@ public final class StoredStates {
                 try {
                     GraphMerge graph = new GraphMerge();
                     readValues(past, graph::record);
-                    graph.keep(header.root());
+                    graph.keep(header.root()); // Throws if a reachable part is missing or corrupt.
                 } catch (StateReadException damaged) {
                     unreadable.accept(identity, String.valueOf(damaged.getMessage()));
                 }
@@ -155,12 +155,13 @@ public final class StoredStates {
         for (ObjectHistory.Logged each : recipe.logged()) {
             if (RecoveryRule.Step.of(each.base(), reached) != RecoveryRule.Step.GAP) {
                 reached = each.last();
-            } else if (each.first() == each.last()) {
+            } else if (each.first() == each.last()) { // A redo record occupies one position.
                 gaps.putIfAbsent(recipe.object().identity(), each.last());
             }
         }
     }
 
+    /** Selects the checkpoint and the journal records that make up an object's state at the requested moment. */
     private Recipe recipe(Identity identity) {
         return timeline.of(identity, last, file -> !file.created().isAfter(time));
     }

@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KnownRepository {
     private final Folder store;
-    private final String prefix;
+    private final String addressLine;
 
     /**
      * The file that holds the repository's id for a temporary store, whose folder is deleted after each backup. Null if
      * the id is kept in the store's own folder.
      */
-    private final @Nullable Path beside;
+    private final @Nullable Path externalFile;
 
     public KnownRepository(Folder store, boolean isTemporary, BackupTarget target) {
         this.store = store;
-        this.prefix = target.absolute() + "\n";
-        this.beside = isTemporary && store instanceof DiskFolder disk
+        this.addressLine = target.absolute() + "\n";
+        this.externalFile = isTemporary && store instanceof DiskFolder disk
                 ? disk.path()
                         .resolveSibling(
                                 StoreLayout.REPOSITORY + "-" + disk.path().getFileName())
@@ -40,9 +40,11 @@ public final class KnownRepository {
     /** Returns the repository's id; empty if this target was never used. */
     public String id() {
         try {
-            byte[] bytes = beside == null ? SmallFiles.read(store, StoreLayout.REPOSITORY) : SharedFiles.read(beside);
+            byte[] bytes = externalFile == null
+                    ? SmallFiles.read(store, StoreLayout.REPOSITORY)
+                    : SharedFiles.read(externalFile);
             String text = bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
-            return text.startsWith(prefix) ? text.substring(prefix.length()) : "";
+            return text.startsWith(addressLine) ? text.substring(addressLine.length()) : "";
         } catch (IOException e) {
             throw StoreException.on("Cannot read the file " + StoreLayout.REPOSITORY + " of " + store, e);
         }
@@ -60,12 +62,12 @@ public final class KnownRepository {
         if (id.isEmpty() || id.equals(id())) {
             return;
         }
-        byte[] bytes = (prefix + id).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = (addressLine + id).getBytes(StandardCharsets.UTF_8);
         try {
-            if (beside == null) {
+            if (externalFile == null) {
                 SmallFiles.replace(store, StoreLayout.REPOSITORY, bytes);
             } else {
-                Files.write(beside, bytes);
+                Files.write(externalFile, bytes);
             }
         } catch (IOException e) {
             throw StoreException.on("Cannot write the file " + StoreLayout.REPOSITORY + " of " + store, e);

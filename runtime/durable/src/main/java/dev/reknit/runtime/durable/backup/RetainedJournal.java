@@ -26,21 +26,22 @@ public final class RetainedJournal {
 
     public static void prune(Folder store, StoreSettings settings) throws IOException {
         KeyProvider keys = FolderStoreSettings.of(settings).keys();
-        long needed = BackupSchedule.releaseJournal(store, settings, keys);
-        Set<String> segments = Set.copyOf(StoreLayout.retainedBefore(store, needed));
-        if (!segments.isEmpty() && isWholeWithout(segments, store, keys)) {
-            StoreLayout.pruneRetained(store, needed);
+        long firstNeededPosition = BackupSchedule.releaseJournal(store, settings, keys);
+        Set<String> segments = Set.copyOf(StoreLayout.retainedBefore(store, firstNeededPosition));
+        if (!segments.isEmpty() && isIntactWithout(segments, store, keys)) {
+            StoreLayout.pruneRetained(store, firstNeededPosition);
             Environment.current()
                     .publish(StoreCode.JOURNAL_PRUNED_FOR_SPACE.at(store, settings.name(), segments.size()));
         }
     }
 
     /** The repair of a damaged store may need its older segments. */
-    private static boolean isWholeWithout(Set<String> segments, Folder store, @Nullable KeyProvider keys)
+    private static boolean isIntactWithout(Set<String> segments, Folder store, @Nullable KeyProvider keys)
             throws IOException {
         Folder rest = new ForwardingFolder(store) {
             @Override
             public List<String> list() throws IOException {
+                // Also hide the file that names the oldest segment, or the hidden ones would count as lost.
                 return store.list().stream()
                         .filter(each -> !segments.contains(each) && !StoreLayout.isBounds(each))
                         .toList();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The differences between a store and a build, with the number of durable objects that each affects. Not thread-safe. */
 public final class CheckReport {
-    /** A text may contain a stored value, so there could be as many as objects. */
+    /** The limit of descriptions for one item. They may quote stored values, and so differ for each object. */
     private static final int MAX_TEXTS = 5;
 
     private final Set<String> accepted;
@@ -77,6 +77,7 @@ public final class CheckReport {
         objects++;
         for (Difference each : differences) {
             Item item = add(each, object);
+            // Count an object once for each item, even if it has several differences with that name.
             item.objects += item.lastCounted == objects ? 0 : 1;
             item.lastCounted = objects;
         }

@@ -31,7 +31,7 @@ final class Claimants {
         this.store = store;
     }
 
-    /** Returns the classes that have a name or former name, whatever their store and key. */
+    /** Returns the classes whose current or former name is the given one, whatever their store and key. */
     List<DurableClass> named(String name) {
         return byName.computeIfAbsent(
                 name,
@@ -82,6 +82,7 @@ final class Claimants {
                         + (keyType.isEnum() ? "constant." : "type of the @Key.");
     }
 
+    /** Returns whether some value of the key type has exactly the stored text. */
     private static boolean isKey(DurableClass type, Class<?> keyType, String key) {
         try {
             return type.text(KeyConstructors.parse(keyType, key)).equals(key);

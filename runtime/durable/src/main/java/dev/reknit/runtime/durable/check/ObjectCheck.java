@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the steps of recovery for one object, but runs neither its constructor nor its pending calls. Not thread-safe.
+ *
+ * <p><i>Pending</i> calls are the commands after the last saved state, which recovery would replay. A {@link
+ * ReadRehearsal} decodes values as recovery does, and reports how they differ from the current classes.
  */
 final class ObjectCheck {
     private final DurableClass type;
@@ -70,6 +73,7 @@ final class ObjectCheck {
         return found;
     }
 
+    /** Reads the checkpoint and the later redo records, and returns the position of the resulting state. */
     private long load(Object blank, ObjectSource source, Store store) {
         RecoveryRule.Base base = source.base();
         source.read(base, this::decode);
@@ -84,7 +88,7 @@ final class ObjectCheck {
         }
         if (base.hasState() || newer.isAny()) {
             state.fill(blank, newer.isAny() ? newer.root() : base.root());
-            Set<String> collapsed = state.loader().collapsed;
+            Set<String> collapsed = state.loader().collapsed; // Collections whose distinct keys are now equal.
             if (!collapsed.isEmpty()) {
                 report(
                         type.onDivergence() == OnDivergence.REFUSE ? Effect.REJECTED : Effect.UNREAD,
@@ -102,6 +106,7 @@ final class ObjectCheck {
         }
     }
 
+    /** Notes the methods that a declaration lists, or checks a pending call against the current class. */
     private void match(JournalRecord record, LoggedObject logged) {
         if (record instanceof JournalRecord.Declared declared && declared.object() == logged.number()) {
             methods = declared.declaration().methods();
@@ -129,9 +134,10 @@ final class ObjectCheck {
         String subject = type.name() + '.' + methods.get(call.method()).name();
         ByteBuffer data = call.arguments();
         try {
+            // Arguments that are parts of the state are stored as their numbers.
             Map<Integer, Long> numbers = call.hasReturned() ? Identities.read(data) : Map.of();
             Map<Integer, Object> known = Identities.find(numbers, state::find, call.position(), invoker);
-            var unused = Replay.method(call.position(), invoker);
+            var unused = Replay.method(call.position(), invoker); // Throws if the method no longer exists.
             byte[] bytes = JournalRecord.bytes(data);
             invoker.generic()
                     .convert(

@@ -30,7 +30,7 @@ final class ReadOnlyStore implements AutoCloseable {
     private static final int PAGE = 10_000;
 
     /** A write in progress can look like damage, but only real damage looks the same each time. */
-    private static final int MAX_LOOKS = 5;
+    private static final int MAX_VERIFICATIONS = 5;
 
     private final StoreView view;
     private final StoreIndex index;
@@ -69,7 +69,7 @@ final class ReadOnlyStore implements AutoCloseable {
                 return view;
             }
             view.close();
-            if (damage.equals(before) || i == MAX_LOOKS) {
+            if (damage.equals(before) || i == MAX_VERIFICATIONS) {
                 throw new StoreCorruptException(view.toString(), damage);
             }
             before = damage;
@@ -86,7 +86,8 @@ final class ReadOnlyStore implements AutoCloseable {
         while (!page.isEmpty()) {
             page.stream().filter(each -> !aliases.contains(each)).forEach(visitor);
             if (packs.position() > 0) {
-                index.log().discardUpTo(packs.position(), any -> false); // Reading has indexed the carried records.
+                // Reading a pack's entry adds its unmerged records to the index. Free that memory.
+                index.log().discardUpTo(packs.position(), any -> false);
             }
             page = index.after(page.get(page.size() - 1), PAGE, any -> true);
         }
@@ -99,7 +100,7 @@ final class ReadOnlyStore implements AutoCloseable {
      * Returns the data that recovery would find for the object that is being visited.
      *
      * @param own the identity of the object under the current name of its class
-     * @return null if the data is visited under that identity
+     * @return null if {@code visited} is a former name, and the object is also visited as {@code own}
      * @throws dev.reknit.StateRecoveryException if two of the names have unrelated states
      */
     @Nullable
@@ -108,6 +109,7 @@ final class ReadOnlyStore implements AutoCloseable {
         if (isRenamed && index.hasState(own)) {
             return null;
         }
+        // Assigns the data under the former names to the current name, so hasState may change.
         List<String> unused = index.resolver().begin(own, formerNames);
         if (isRenamed && index.hasState(own)) {
             aliases.add(own);

@@ -86,7 +86,7 @@ public final class RecoveryCheck {
         Set<Difference> found = null;
         String objection = null;
         for (DurableClass each : named) {
-            objection = claimants.objection(each, stored.key());
+            objection = claimants.objection(each, stored.key()); // Why this class would not find the object.
             if (objection == null) {
                 found = check(store, stored, each, to);
                 if (found == null) {
@@ -128,6 +128,7 @@ public final class RecoveryCheck {
         }
     }
 
+    /** Returns the difference for stored objects that no class would recover. */
     static Difference unclaimed(String name, @Nullable String objection) {
         if (name.equals(RUNS)) {
             return uncheckedRuns();

@@ -26,7 +26,10 @@ public final class Activation {
     private @Nullable Object winner;
     private @Nullable UndoLog callerLog;
 
-    /** Creates an activation owned by the calling thread. {@link ObjectOrigin} explains provisional objects. */
+    /**
+     * Creates an activation owned by the calling thread. If {@code replacesProvisional}, its object may replace an
+     * unused one that a container or a recovery has constructed. For {@code movable}, see {@link #isMovable}.
+     */
     public Activation(Identity identity, boolean replacesProvisional, boolean movable) {
         this.movable = movable;
         this.identity = identity;

@@ -33,7 +33,7 @@ public interface CachedObject {
      */
     default void onUse(Runnable listener) {}
 
-    /** Returns whether the runtime keeps the object reachable, until it is saved or compared. */
+    /** Returns whether the runtime keeps the object reachable, until it has searched it for changes and saved them. */
     default boolean isPinned() {
         return false;
     }
@@ -46,7 +46,7 @@ public interface CachedObject {
     /**
      * Saves the changes now, unless a call is running on the object. May wait, and does not throw.
      *
-     * @param unpins whether to stop watching the parts that were handed out for writes
+     * @param unpins whether to stop checking for writes to the untracked parts that callers have obtained
      */
     default void save(boolean unpins) {}
 

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives the events of the calls on one durable object, as the listener of its lock, and passes them down to the
  * journal and the checkpointer. Guarded by the object's lock, unless an interface says otherwise.
+ *
+ * <p>A call is <i>settled</i> once no enclosing call on another object can roll it back. A parameter {@code from} is
+ * the index of the call's first entry in the undo log.
  */
 final class CallListener implements JournalOwner, CommitTarget {
     /**
@@ -59,10 +62,14 @@ final class CallListener implements JournalOwner, CommitTarget {
         return calls;
     }
 
+    /**
+     * Returns whether this listens to the given object. Any other object with this lock is a field-by-field copy, whose
+     * changes would not be saved, so it is reported.
+     */
     @Override
     public boolean isOf(Object other) {
-        boolean is = context.object() == other || context.front() == other;
-        if (!is) {
+        boolean isSame = context.object() == other || context.front() == other; // Or the proxy of its replicas.
+        if (!isSame) {
             NotDurableClasses.report(
                     context.store().environment(),
                     other.getClass(),
@@ -70,7 +77,7 @@ final class CallListener implements JournalOwner, CommitTarget {
                             + ", created without a constructor, such as a test spy; use the object itself,"
                             + " or construct another");
         }
-        return is;
+        return isSame;
     }
 
     @Override
@@ -78,6 +85,7 @@ final class CallListener implements JournalOwner, CommitTarget {
         return context.journal();
     }
 
+    /** Returns the writer of redo records; null if the object logs commands. */
     @Override
     public @Nullable EffectLogging effects() {
         return calls.effects();
@@ -88,11 +96,13 @@ final class CallListener implements JournalOwner, CommitTarget {
         return context.identity().key();
     }
 
+    /** Returns why recovery cannot construct the object from its key; null if it can. */
     @Override
     public @Nullable String whyNotMade() {
         return KeyConstructors.of(context.type().type()) == null ? KeyConstructors.MISSING : null;
     }
 
+    /** Before a command, logs the changes that were made outside of journaled calls. */
     @Override
     public void beforeCall(UndoLog log, int from) {
         calls.beforeCall(log, from);
@@ -103,14 +113,16 @@ final class CallListener implements JournalOwner, CommitTarget {
         return calls.numberOf(argument, log);
     }
 
+    /** Notes that a call begins which returns only once its record is durable. */
     @Override
     public void beginsAwaited() {
         calls.earlyReads().beginsAwaited();
     }
 
+    /** Saves the durable objects among a command's arguments, since its replay needs them. */
     @Override
     public void saveReferred() {
-        calls.referred().save(true);
+        calls.referred().save(/* inOrder= */ true);
     }
 
     @Override
@@ -118,11 +130,13 @@ final class CallListener implements JournalOwner, CommitTarget {
         calls.referred().forget();
     }
 
+    /** Collects the changes of a running call, before a nested command that may depend on them. */
     @Override
     public void changedSoFar(Consumer<ChangedObjects> changes) {
         calls.unsaved().calls().readSoFar(changes);
     }
 
+    /** Notes that the caller will wait for the record at a position to be durable, after it has released the lock. */
     @Override
     public void willAwait(long position) {
         calls.earlyReads().willAwait(position);
@@ -133,15 +147,18 @@ final class CallListener implements JournalOwner, CommitTarget {
         calls.innerCallEnded(log, from, settled);
     }
 
+    /** Ends an outermost call on the object. If it has changed the object, a checkpoint may become due. */
     @Override
     public void committed(UndoLog log, int from, boolean settled) {
         assert context.isLocked();
         if (!settled) {
-            context.endedUnsettled(log.isCommitted());
+            context.endedUnsettled(/* hasCompensation= */ log.isCommitted());
         }
         if (calls.callEnded(log, from, settled)) {
             calls.earlyReads().changed();
             checkpointer.changedByCall();
+            // With a connection pool, a database transaction may surround the call. The object has not joined it, so
+            // have a rollback of that transaction reported. Reknit's own classes choose for themselves when to join.
             if (CheckpointGate.hasPools()
                     && !joinsTransactions
                     && !context.type().isOfRuntime()) {
@@ -155,7 +172,7 @@ final class CallListener implements JournalOwner, CommitTarget {
         return joinsTransactions;
     }
 
-    /** The calls of a factory belong to the construction, which no rollback undoes. */
+    /** Joins the thread's database transaction, except in a factory: no rollback undoes a construction. */
     @Override
     public void joinTransaction(CheckpointGate method) {
         if (context.isReady() && !Activation.isActive()) {
@@ -172,11 +189,13 @@ final class CallListener implements JournalOwner, CommitTarget {
         return known;
     }
 
+    /** Watches an untracked result, such as an array, through which the caller could change the state. */
     @Override
     public void handedOut(Object result) {
         calls.unsaved().watchList().addResult(result);
     }
 
+    /** Before the lock is released, checks whether the call has read changes that are not durable yet. */
     @Override
     public void leaving(Answer answer, @Nullable Site site) {
         calls.earlyReads().leaving(answer, site);
@@ -187,13 +206,17 @@ final class CallListener implements JournalOwner, CommitTarget {
         context.settled();
     }
 
+    /** Notes that an enclosing call has rolled back a committed call, which changes the state again. */
     @Override
     public void takenBack() {
         calls.unsaved().pending().rolledBack();
         context.measures().changed();
     }
 
-    /** A command is replayed from its record, so its arguments are not restored. */
+    /**
+     * Returns whether a call must search its arguments for untracked parts, to restore them in a rollback. A command
+     * does not, since it is replayed from its record.
+     */
     @Override
     public boolean restoresArguments() {
         return calls.unsaved().watchList().mayBeAnyHeld() && !JournalOwner.isInCommand();
@@ -214,6 +237,7 @@ final class CallListener implements JournalOwner, CommitTarget {
         return !WrittenObjects.since(log, from).isEmpty();
     }
 
+    /** Unlike {@link #isChanged}, counts only writes to the parts of this object. */
     @Override
     public boolean isStateChanged(UndoLog log, int from) {
         UnsavedState state = calls.unsaved();
@@ -227,6 +251,7 @@ final class CallListener implements JournalOwner, CommitTarget {
         return calls.unsaved().pending().hasUnlogged();
     }
 
+    /** Returns the hash of the values that a call writes, by which a replay detects divergence. */
     @Override
     public WrittenHash writtenHash() {
         return calls.unsaved().table().writtenHash();
@@ -251,6 +276,7 @@ final class CallListener implements JournalOwner, CommitTarget {
         }
     }
 
+    /** Notes that the journal now has the outcome of a two-phase commit that was in doubt. */
     @Override
     public void resolved() {
         durable.origin().resolved();

@@ -31,7 +31,7 @@ public final class Claims {
     private final Map<Identity, WeakReference<DurableObject>> durables = new ConcurrentHashMap<>();
 
     /** The identities that are being deleted, each with a future that completes when it can be claimed again. */
-    private final Map<Identity, CompletableFuture<@Nullable Void>> deleted = new ConcurrentHashMap<>();
+    private final Map<Identity, CompletableFuture<@Nullable Void>> beingDeleted = new ConcurrentHashMap<>();
 
     private final ReferenceQueue<DurableObject> collected = new ReferenceQueue<>();
 
@@ -54,31 +54,32 @@ public final class Claims {
      * @return the identity of a conflicting object that may still be in use; null if the claim succeeded
      */
     public @Nullable Identity claim(DurableObject durable) {
-        Identity holder = take(durable);
-        if (holder != null && Activation.of(holder) == null && isReleased(holder)) {
-            holder = take(durable);
+        Identity holder = tryClaim(durable);
+        // The holder may be garbage. If the runtime constructs the object, it reuses the holder instead.
+        if (holder != null && Activation.of(holder) == null && saveAndCollect(holder)) {
+            holder = tryClaim(durable);
         }
-        CompletableFuture<@Nullable Void> deletion = deleted.get(durable.identity());
+        CompletableFuture<@Nullable Void> deletion = beingDeleted.get(durable.identity());
         if (holder != null && deletion != null) {
             deletion.join();
             return claim(durable);
         }
         // A deletion may have ended meanwhile.
-        return holder == null ? null : take(durable);
+        return holder == null ? null : tryClaim(durable);
     }
 
     /**
      * Tries to claim the identity. Returns null on success, and otherwise the conflicting identity, which may be in the
      * middle of a deletion.
      */
-    private @Nullable Identity take(DurableObject durable) {
+    private @Nullable Identity tryClaim(DurableObject durable) {
         Identity own = durable.identity();
         for (String each : durable.type().formerNames()) {
             if (alive(own.named(each)) != null) {
                 return own.named(each);
             }
         }
-        Identity successor = resolver.successor(own);
+        Identity successor = resolver.successor(own); // The same object under a newer class name.
         if (successor != null && alive(successor) != null) {
             return successor;
         }
@@ -87,17 +88,19 @@ public final class Claims {
         }
         Activation activation = Activation.of(own);
         WeakReference<DurableObject> mine = new Claim(durable);
-        WeakReference<DurableObject> there = durables.compute(own, (identity, other) -> {
+        WeakReference<DurableObject> current = durables.compute(own, (identity, other) -> {
             DurableObject living = other == null || isGone(other) ? null : other.get();
             Object front = living == null ? null : living.context().front();
+            // The identity is free if the application's object was collected, or if givesWay closes it because it is
+            // provisional: constructed by a container or a recovery, and still unused.
             boolean isFree = living == null
                     || front == null
                     || ((activation == null || activation.replacesProvisional())
                             && living.origin().givesWay(durable));
-            if (!isFree && activation != null && front != null && !deleted.containsKey(identity)) {
+            if (!isFree && activation != null && front != null && !beingDeleted.containsKey(identity)) {
                 activation.lostTo(front);
             }
-            if (!isFree || deleted.containsKey(identity)) {
+            if (!isFree || beingDeleted.containsKey(identity)) {
                 return other;
             }
             if (living != null) {
@@ -106,18 +109,18 @@ public final class Claims {
             durable.context().holdsIdentity(true);
             return mine;
         });
-        return there == mine ? null : own;
+        return current == mine ? null : own;
     }
 
     /**
      * Returns whether an object has become unreachable. Saves its changes first, since they pin it. This thread must
      * hold no reference to it meanwhile.
      */
-    private boolean isReleased(Identity identity) {
-        return isSaved(identity) && Collector.hasTaken(() -> isGone(durables.get(identity)));
+    private boolean saveAndCollect(Identity identity) {
+        return trySaveAndUnpin(identity) && Collector.hasTaken(() -> isGone(durables.get(identity)));
     }
 
-    private boolean isSaved(Identity identity) {
+    private boolean trySaveAndUnpin(Identity identity) {
         DurableObject durable = alive(identity);
         return durable == null
                 || UndoLog.current() == null
@@ -143,7 +146,8 @@ public final class Claims {
     /** Releases the identity of an object that was closed, or whose construction failed. */
     public void leave(DurableObject durable) {
         durable.context().holdsIdentity(false);
-        durables.computeIfPresent(durable.identity(), (identity, there) -> there.refersTo(durable) ? null : there);
+        durables.computeIfPresent(
+                durable.identity(), (identity, current) -> current.refersTo(durable) ? null : current);
     }
 
     /**
@@ -158,7 +162,8 @@ public final class Claims {
             other.join();
         }
         for (Identity each : identities) {
-            WeakReference<DurableObject> reference = durables.compute(each, (identity, there) -> there);
+            // Unlike get, compute waits for a concurrent tryClaim that may have missed the reservation.
+            WeakReference<DurableObject> reference = durables.compute(each, (identity, current) -> current);
             DurableObject durable = reference == null ? null : reference.get();
             if (durable != null) {
                 alive.add(durable);
@@ -174,12 +179,12 @@ public final class Claims {
     private synchronized @Nullable CompletableFuture<@Nullable Void> reserve(
             Collection<Identity> identities, CompletableFuture<@Nullable Void> free) {
         for (Identity each : identities) {
-            CompletableFuture<@Nullable Void> other = deleted.get(each);
+            CompletableFuture<@Nullable Void> other = beingDeleted.get(each);
             if (other != null) {
                 return other;
             }
         }
-        identities.forEach(each -> deleted.put(each, free));
+        identities.forEach(each -> beingDeleted.put(each, free));
         return null;
     }
 
@@ -190,12 +195,12 @@ public final class Claims {
     synchronized void free(Collection<Identity> identities) {
         Set<CompletableFuture<@Nullable Void>> free = new HashSet<>();
         for (Identity each : identities) {
-            if (deleted.containsKey(each)) {
+            if (beingDeleted.containsKey(each)) {
                 DurableObject durable = alive(each);
                 if (durable == null || durable.context().state() == ObjectState.CLOSED) {
                     durables.remove(each);
                 }
-                free.add(deleted.remove(each));
+                free.add(beingDeleted.remove(each));
             }
         }
         free.forEach(each -> each.complete(null));

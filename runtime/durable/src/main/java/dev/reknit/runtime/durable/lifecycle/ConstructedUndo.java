@@ -14,16 +14,18 @@ final class ConstructedUndo extends Undo {
     private ConstructedUndo() {}
 
     static void note(UndoLog log, DurableObject constructed) {
-        log.begin(1, 0);
+        log.begin(1, 0); // An entry with one reference and no primitive value.
         log.put(constructed);
         log.end(CONSTRUCTED);
     }
 
+    /** Closes the object, and frees its name and key. */
     @Override
     protected void undo(UndoLog log) {
         ((DurableObject) Objects.requireNonNull(log.takeReference())).origin().constructedInVain();
     }
 
+    /** This entry records no write that a commit would have to save. */
     @Override
     protected boolean isAboutState() {
         return false;

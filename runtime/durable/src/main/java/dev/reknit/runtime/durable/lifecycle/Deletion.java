@@ -34,10 +34,11 @@ final class Deletion {
     /** The log position of each object's deletion record. */
     private final Map<Identity, Long> identities = new HashMap<>();
 
-    /** The same positions, keyed by the objects' numbers in the log. */
+    /** The same positions, keyed by object <i>number</i>: an id by which journal records refer to an object. */
     private final Map<Long, Long> numbers = new HashMap<>();
 
-    private final List<LongSupplier> traces = new ArrayList<>();
+    /** Each appends a record without name or key, which keeps a restore from bringing the object back. */
+    private final List<LongSupplier> erasureRecords = new ArrayList<>();
 
     Deletion(DurableStore store) {
         this.store = store;
@@ -55,8 +56,8 @@ final class Deletion {
             addNumbersInJournal(known);
         }
         Map<Identity, Long> positions = new HashMap<>();
-        known.forEach((identity, own) ->
-                positions.put(identity, store.directory().giveUp(store.storage(), Map.of(identity, own), true)));
+        known.forEach((identity, ownNumbers) -> positions.put(
+                identity, store.directory().giveUp(store.storage(), Map.of(identity, ownNumbers), /* erases= */ true)));
         store.storage().awaitDurable(Collections.max(positions.values()));
         positions.forEach((identity, position) -> resume(identity, known.getOrDefault(identity, Set.of()), position));
     }
@@ -65,15 +66,15 @@ final class Deletion {
         store.storage().read(store.storage().first(), JournalRecord.reader(record -> {
             if (record instanceof JournalRecord.Declared declared) {
                 Declaration declaration = declared.declaration();
-                Set<Long> own = known.get(new Identity(declaration.name(), declaration.key()));
-                if (own != null) {
-                    own.add(declared.object());
+                Set<Long> ownNumbers = known.get(new Identity(declaration.name(), declaration.key()));
+                if (ownNumbers != null) {
+                    ownNumbers.add(declared.object());
                 }
             }
             for (DirectoryItem each : DirectoryItem.in(record)) {
-                Set<Long> own = known.get(each.identity());
-                if (own != null && each.numbers() != null) {
-                    own.addAll(each.numbers());
+                Set<Long> ownNumbers = known.get(each.identity());
+                if (ownNumbers != null && each.numbers() != null) {
+                    ownNumbers.addAll(each.numbers());
                 }
             }
         }));
@@ -93,7 +94,7 @@ final class Deletion {
         }
         PackedObject packed = store.contents().packed(identity);
         found.add(packed == null ? 0 : packed.number());
-        found.remove(0L);
+        found.remove(0L); // 0 stands for no number.
         return found;
     }
 
@@ -102,10 +103,10 @@ final class Deletion {
      *
      * @param position the position of the deletion record
      */
-    void resume(Identity identity, Collection<Long> own, long position) {
+    void resume(Identity identity, Collection<Long> ownNumbers, long position) {
         identities.put(identity, position);
-        traces.add(() -> JournalRecord.Erasure.append(store.storage(), own, position));
-        own.forEach(each -> numbers.put(each, position));
+        erasureRecords.add(() -> JournalRecord.Erasure.append(store.storage(), ownNumbers, position));
+        ownNumbers.forEach(each -> numbers.put(each, position));
         store.contents().discard(store.checkpointIndex().takeBefore(identity, position));
         store.resolver().forget(identity);
     }
@@ -117,7 +118,7 @@ final class Deletion {
      *     deletion
      */
     void end() {
-        traces.stream().mapToLong(LongSupplier::getAsLong).max().ifPresent(store.storage()::awaitDurable);
+        erasureRecords.stream().mapToLong(LongSupplier::getAsLong).max().ifPresent(store.storage()::awaitDurable);
         store.contents().deleteObsolete();
         if (!identities.isEmpty()) {
             store.context().extensions().forEach(each -> each.erase(identities.keySet()));

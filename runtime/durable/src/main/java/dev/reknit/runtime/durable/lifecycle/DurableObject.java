@@ -96,12 +96,14 @@ public final class DurableObject {
                 return;
             }
             Recovery recovery = new Recovery(calls, self);
+            // A rollback of the caller must not undo the recovery.
             UndoLog.apart(() -> {
                 recovery.run();
                 if (recovery.foundAny()) {
-                    Settling.recovered(self);
+                    Settling.recovered(self); // Runs the @AfterRecovery methods.
                 }
             });
+            // The parts that this traversal reads must not count as handed out to the application.
             unsaved().watchList().suspend(() -> {
                 unsaved().startTracking(self);
                 return true;
@@ -134,16 +136,16 @@ public final class DurableObject {
         String why = context + " was released; construct another object to continue from its saved state";
         boolean wasReady = context.isReady();
         context.extensions().forEach(ObjectExtension::releasing);
-        context.fence(why);
+        context.fence(why); // Rejects changes.
         InDoubtUnit.checkReleasable(context);
         try {
             checkpointer.saveForRelease();
         } catch (Throwable unsaved) {
-            context.fence(null);
+            context.fence(null); // Accepts changes again.
             throw unsaved;
         }
         end(why);
-        ClosedParts.mark(self, unsaved().table().keeper());
+        ClosedParts.mark(self, unsaved().table().keeper()); // Later writes to the parts are reported as lost.
         store.claims().leave(this);
         if (wasReady) {
             context.extensions().forEach(ObjectExtension::released);
@@ -172,7 +174,7 @@ public final class DurableObject {
         context.storeClosed();
     }
 
-    /** As {@link ObjectContext#close}. */
+    /** Closes the object. The reason appears in the exceptions of later calls. */
     public void end(String why) {
         context.close(why);
     }

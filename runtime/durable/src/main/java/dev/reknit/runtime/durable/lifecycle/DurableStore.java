@@ -47,8 +47,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open store with its live durable objects. It admits new objects, prunes the journal, and saves the objects when it
- * is closed. Thread-safe.
+ * An open store with its live durable objects. It admits new objects, resolves transactions in doubt, completes
+ * deletions and removals, prunes the journal, and saves the objects when it is closed. Thread-safe.
  */
 public final class DurableStore {
     private static final int MAX_FINAL_ROUNDS = 3;
@@ -123,7 +123,7 @@ public final class DurableStore {
                         environment,
                         new CheckpointWriter(name),
                         self.monitoring(name, store, environment),
-                        false),
+                        /* ofOneObject= */ false),
                 others);
         opened.context.extend(packs.apply(opened));
         opened.load();
@@ -157,7 +157,7 @@ public final class DurableStore {
      * @throws StoreException if one of them cannot be opened
      */
     public void resolveInDoubt(@Nullable ClassLoader loader) {
-        units.settle(other -> deciding(other, loader));
+        units.settle(other -> openDecidingStore(other, loader));
         completeRemovals();
     }
 
@@ -166,10 +166,10 @@ public final class DurableStore {
      * keep the outcomes.
      */
     public void resolveInDoubtInMemory(@Nullable ClassLoader loader) {
-        units.resolve(other -> deciding(other, loader));
+        units.resolve(other -> openDecidingStore(other, loader));
     }
 
-    private @Nullable StoreContext deciding(String name, @Nullable ClassLoader loader) {
+    private @Nullable StoreContext openDecidingStore(String name, @Nullable ClassLoader loader) {
         return Stores.of(context.environment()).openIfExists(name, loader)
                 ? others.open(name, loader).context()
                 : null;
@@ -225,7 +225,7 @@ public final class DurableStore {
         List<CompletableFuture<@Nullable Void>> requested = new ArrayList<>();
         for (DurableObject each : durables) {
             if (each.context().isReady()) {
-                requested.add(each.checkpointer().request(CheckpointReason.ASKED, false));
+                requested.add(each.checkpointer().request(CheckpointReason.ASKED, /* evenIfUnchanged= */ false));
             }
         }
         RuntimeException failure = null;
@@ -276,7 +276,7 @@ public final class DurableStore {
                 context.failureHistory().begin(store);
             }
 
-            if (contents.finder().isAny()) {
+            if (contents.finder().isAny()) { // The store has packs.
                 long unused = contents.leases().current().announce(store);
             }
             tryFinishDeletions();
@@ -313,7 +313,7 @@ public final class DurableStore {
         }
         CheckpointWriter.join(
                 submit(() -> context.extensions().forEach(each -> each.checkErasable(Set.copyOf(identities)))));
-        List<DurableObject> alive = claims.keep(identities);
+        List<DurableObject> alive = claims.keep(identities); // Blocks new claims until claims.free.
         CompletableFuture<@Nullable Void> deleted;
         try {
             alive.forEach(DurableObject::delete);
@@ -339,6 +339,7 @@ public final class DurableStore {
         environment.publish(new CheckpointEvent.Damaged(name, missing.newest(), missing.number(), why));
     }
 
+    /** Keeps an object that a transaction has removed, until the journal has its removal record (tombstone). */
     void awaitsTombstone(DurableObject removed) {
         Object self = removed.context().front();
         if (self != null) {
@@ -398,13 +399,13 @@ public final class DurableStore {
     }
 
     /** Records the former names of a recovered object, before any further record of it is written. */
-    void recordFormerNames(ObjectContext durable, List<String> past) {
+    void recordFormerNames(ObjectContext durable, List<String> formerNames) {
         CheckpointDirectory.Entry entry = directory.find(durable.identity());
-        if (entry == null ? !past.isEmpty() : !entry.formerNames().containsAll(past)) {
+        if (entry == null ? !formerNames.isEmpty() : !entry.formerNames().containsAll(formerNames)) {
             CheckpointDirectory.Entry before = resolver.entry(durable.identity());
             long number = before == null ? durable.log().number() : before.number();
-            long unused =
-                    directory.enter(store, durable.identity(), new CheckpointDirectory.Entry(number, past, List.of()));
+            long unused = directory.enter(
+                    store, durable.identity(), new CheckpointDirectory.Entry(number, formerNames, List.of()));
         }
     }
 
@@ -428,6 +429,7 @@ public final class DurableStore {
         contents.deleteObsolete();
         long needed = checkpointIndex.neededFrom(index, settled());
         context.extensions().forEach(each -> each.pruning(needed));
+        // To carry a record is to append it again, so that it survives the pruning.
         units.carry(needed, this::contextIfOpen);
         lifetimes.carry(needed);
         store.prune(directory.carriedBefore(store, needed));
@@ -504,6 +506,7 @@ public final class DurableStore {
         }
     }
 
+    /** Records that this run of the application has ended cleanly. */
     private void endRun(Durability durability) {
         if (!context.isOfOneObject() && store.failure() == null) {
             lifetimes.end();
@@ -519,7 +522,7 @@ public final class DurableStore {
                 last.put(
                         each,
                         each.checkpointer()
-                                .request(CheckpointReason.SHUTDOWN, false)
+                                .request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
                                 .handle((done, failure) -> failure == null));
             }
         }

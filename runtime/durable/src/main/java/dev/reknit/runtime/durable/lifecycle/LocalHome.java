@@ -27,8 +27,8 @@ public final class LocalHome extends StoreHome {
 
     @Override
     public @Nullable Identity admit(NewObject object) {
-        store.completeRemovalOf(object.identity());
-        store.throttle();
+        store.completeRemovalOf(object.identity()); // A transaction may have removed its predecessor.
+        store.throttle(); // May wait for a compaction.
         return store.admit(assembly.assemble(object, store), object, store.claims()::claim);
     }
 
@@ -47,7 +47,7 @@ public final class LocalHome extends StoreHome {
         if (UndoLog.isOutside()) {
             store.tryCompleteRemovals();
         }
-        // Read the pins first, since an object is unpinned only after the index contains it.
+        // An unsaved object is pinned in memory until the index has it. Read the pins first, so that none is missed.
         List<String> unsaved = store.context().pins().keySet().stream()
                 .filter(each -> each.identity().name().equals(type.name()) && each.hasChangesToSave())
                 .map(each -> Objects.requireNonNull(each.identity().key()))
@@ -64,6 +64,7 @@ public final class LocalHome extends StoreHome {
                         .toList();
     }
 
+    /** Returns a page of the keys whose objects may have outbox messages. A standby store delivers none. */
     @Override
     public List<String> undelivered(DurableClass type, @Nullable String after, int limit) {
         store.storage().checkAvailable();

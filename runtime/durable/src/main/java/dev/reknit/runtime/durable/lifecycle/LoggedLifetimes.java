@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
  * Persists the failure and repair statistics of {@link Lifetimes} in a store's journal, so that they outlast the
  * process. Subjects with new failures or repairs are written within a minute. All are written hourly, at shutdown, and
  * before their records are pruned. Thread-safe.
+ *
+ * <p>A <i>subject</i> is what fails and recovers: a guarded method, a pool, or one instance in a pool.
  */
 final class LoggedLifetimes implements RecordReader {
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
@@ -36,7 +38,7 @@ final class LoggedLifetimes implements RecordReader {
     private final Environment environment;
     private final LifetimeHistory history;
     private final Map<String, Written> written = new HashMap<>();
-    private volatile boolean keeps;
+    private volatile boolean isWriting;
 
     private record Written(Lifetimes totals, long position) {}
 
@@ -56,7 +58,7 @@ final class LoggedLifetimes implements RecordReader {
                 data.getLong(), data.getLong() * MILLISECOND, data.getLong(), data.getLong() * MILLISECOND);
         Lifetimes totals = Lifetimes.of(StandardCharsets.UTF_8.decode(data).toString(), seen, 0, 0);
         written.put(totals.subject(), new Written(totals, position));
-        if (run != history.run()) {
+        if (run != history.run()) { // The totals of this run of the application are already in memory.
             history.take(totals);
         }
     }
@@ -66,7 +68,7 @@ final class LoggedLifetimes implements RecordReader {
      * leak.
      */
     void begin() {
-        keeps = true;
+        isWriting = true;
         if (environment == Environment.system()) {
             schedule(new WeakReference<>(this), environment);
         }
@@ -75,7 +77,7 @@ final class LoggedLifetimes implements RecordReader {
     private static void schedule(WeakReference<LoggedLifetimes> reference, Environment environment) {
         var unused = SystemTime.scheduleUpkeep(environment.scheduler(), MINUTE, () -> {
             LoggedLifetimes logged = reference.get();
-            if (logged != null && logged.keeps) {
+            if (logged != null && logged.isWriting) {
                 schedule(reference, environment);
                 logged.write(HOUR);
             }
@@ -85,12 +87,12 @@ final class LoggedLifetimes implements RecordReader {
     /** Writes the remaining changes, and stops. */
     void end() {
         write(MILLISECOND);
-        keeps = false;
+        isWriting = false;
     }
 
     /** Writes the subjects that have changed, or whose observed time has grown by the given amount. */
-    private void write(long moreNanos) {
-        if (!keeps) {
+    private void write(long minElapsedNanos) {
+        if (!isWriting) {
             return;
         }
         // The totals are read outside the lock, because pools call application code to get their instances.
@@ -99,19 +101,19 @@ final class LoggedLifetimes implements RecordReader {
             List<Lifetimes> kept = totals.subList(0, Math.min(totals.size(), MAX_SUBJECTS));
             totals.subList(kept.size(), totals.size()).forEach(each -> written.remove(each.subject()));
             try {
-                kept.stream().filter(each -> isDue(each, moreNanos)).forEach(this::append);
+                kept.stream().filter(each -> isDue(each, minElapsedNanos)).forEach(this::append);
             } catch (StoreException reported) {
-                keeps = false;
+                isWriting = false;
             }
         }
     }
 
-    private boolean isDue(Lifetimes now, long moreNanos) {
+    private boolean isDue(Lifetimes now, long minElapsedNanos) {
         Written last = written.get(now.subject());
         Lifetimes then = last == null ? Lifetimes.of(now.subject(), Lifeline.Tally.NONE, 0, 0) : last.totals;
         return now.failures() != then.failures()
                 || now.repairs() != then.repairs()
-                || now.upNanos() + now.downNanos() - then.upNanos() - then.downNanos() >= moreNanos;
+                || now.upNanos() + now.downNanos() - then.upNanos() - then.downNanos() >= minElapsedNanos;
     }
 
     /**

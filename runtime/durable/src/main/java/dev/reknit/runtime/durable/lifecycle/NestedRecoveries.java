@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * is in such a recovery has one instance.
  */
 public final class NestedRecoveries {
-    private static final int DEEPEST = 32;
+    private static final int MAX_DEPTH = 32;
     private static final ThreadLocal<@Nullable NestedRecoveries> THREADS = new ThreadLocal<>();
 
     private final Deque<Runnable> postponed = new ArrayDeque<>();
@@ -26,23 +26,23 @@ public final class NestedRecoveries {
 
     /** Constructs an object that another refers to. */
     public static Object within(Supplier<Object> construction) {
-        NestedRecoveries around = THREADS.get();
-        if (around != null) {
-            around.depth++;
+        NestedRecoveries enclosing = THREADS.get();
+        if (enclosing != null) {
+            enclosing.depth++;
             try {
                 return construction.get();
             } finally {
-                around.depth--;
+                enclosing.depth--;
             }
         }
         NestedRecoveries outermost = new NestedRecoveries();
         THREADS.set(outermost);
         try {
-            Object made = construction.get();
+            Object constructed = construction.get();
             for (Runnable next = outermost.postponed.poll(); next != null; next = outermost.postponed.poll()) {
                 next.run();
             }
-            return made;
+            return constructed;
         } finally {
             THREADS.remove();
         }
@@ -50,12 +50,12 @@ public final class NestedRecoveries {
 
     /** Recovers an object that was just constructed, now or later. */
     static void recover(DurableObject durable, Object self) {
-        NestedRecoveries around = THREADS.get();
-        if (around == null || around.depth <= DEEPEST) {
+        NestedRecoveries enclosing = THREADS.get();
+        if (enclosing == null || enclosing.depth <= MAX_DEPTH) {
             durable.recover(self);
         } else {
             durable.context().awaitRecovery();
-            around.postponed.add(() -> durable.recover(self));
+            enclosing.postponed.add(() -> durable.recover(self));
         }
     }
 }

@@ -25,7 +25,10 @@ public interface ObjectHome {
     @Nullable
     Identity admit(NewObject object);
 
-    /** Returns the live object that a request by key can return; null if one has to be constructed. */
+    /**
+     * Returns the live object that a request by key can return; null if one has to be constructed. With {@code
+     * replacesProvisional}, an object that a container or a recovery has constructed does not count.
+     */
     @Nullable
     Object reusable(Identity identity, boolean replacesProvisional);
 

@@ -103,7 +103,7 @@ public final class ObjectOrigin {
      * object to this object, and joins the thread's transaction, if any.
      */
     public void constructedByApplication(Object self) {
-        referring().forEach(ObjectOrigin::renew);
+        referring().forEach(ObjectOrigin::redirectReferences);
         UndoLog log = UndoLog.current();
         HeldLocks unit = log == null ? null : log.unit();
         if (log != null && unit != null) {
@@ -111,6 +111,7 @@ public final class ObjectOrigin {
         }
     }
 
+    /** Notes that the recovery of another object has constructed this one, to resolve a reference. */
     public void madeForAnother() {
         durable.context().provisional();
         factoryReturned();
@@ -122,6 +123,7 @@ public final class ObjectOrigin {
         durable.context().measures().changed();
     }
 
+    /** Remembers an object whose reference must be redirected if this provisional object is replaced. */
     public void referredToBy(DurableObject other) {
         if (other != durable && isProvisional()) {
             addReferring(other);
@@ -178,7 +180,7 @@ public final class ObjectOrigin {
      * Re-encodes and reloads an object, so that its references lead to the application's objects instead of the
      * provisional ones.
      */
-    private static void renew(DurableObject durable) {
+    private static void redirectReferences(DurableObject durable) {
         Object self = durable.object();
         if (self == null) {
             return;
@@ -187,7 +189,7 @@ public final class ObjectOrigin {
         try {
             GraphDecoding decoding = new GraphDecoding(durable.context().types());
             GraphEncoding encoding = new GraphEncoding(
-                    ObjectTable.lookingOn(),
+                    ObjectTable.lookingOn(), // A table that leaves the marks of the parts unchanged.
                     (type, bytes, length) -> decoding.record(type, Arrays.copyOf(bytes, length)));
             long number = encoding.root(self);
             encoding.finish();

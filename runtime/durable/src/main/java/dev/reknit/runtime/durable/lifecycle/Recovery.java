@@ -60,12 +60,12 @@ public final class Recovery implements ReplayListener {
     /** Whether the object has received the state of a checkpoint, from a file or from the journal. */
     private boolean isFilled;
 
-    private long hash;
+    private long hash; // The running hash of the commands up to that state.
 
     /** Finds an object of the restored state by its number. */
     private LongFunction<@Nullable Object> objects = number -> null;
 
-    private long entries;
+    private long entries; // The number of records to replay, for progress events.
     private boolean replayed;
 
     /** Calls that a cluster had logged after the state in the checkpoint. */
@@ -98,6 +98,7 @@ public final class Recovery implements ReplayListener {
      */
     void run() {
         long start = environment.clock().nanoTime();
+        // Note the state that the constructor has left, before it is overwritten.
         calls.constructed(self);
         object.types().constructed(self);
         try {
@@ -120,7 +121,7 @@ public final class Recovery implements ReplayListener {
     private ReplayResult loadAndReplay() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);
-            loaded = checkpoint(source);
+            loaded = loadSavedState(source);
             ReplayResult result = replay(source);
             if (result.entries() > 0) {
                 object.types().checkWoven(self, null);
@@ -135,7 +136,7 @@ public final class Recovery implements ReplayListener {
     /** Performs the first half of a recovery: loads the newest checkpoint into the object. */
     public void load() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
-            loaded = checkpoint(source(lease));
+            loaded = loadSavedState(source(lease));
         }
     }
 
@@ -158,6 +159,7 @@ public final class Recovery implements ReplayListener {
         }
     }
 
+    /** Returns whether a compaction has merged records after the loaded state into a pack. */
     private boolean isCompactedAway(ObjectSource source) {
         PackedObject packed = source.packed();
         return packed != null && packed.floor() > position;
@@ -190,7 +192,7 @@ public final class Recovery implements ReplayListener {
     }
 
     /** Loads the newest saved state into the object. Returns the checkpoint file that the state builds on, or null. */
-    private @Nullable StoredCheckpoint checkpoint(ObjectSource source) {
+    private @Nullable StoredCheckpoint loadSavedState(ObjectSource source) {
         foundAny = !source.files().isEmpty() || source.packed() != null || source.logged() != null;
         RecoveryRule.Base base = source.base(chain -> decodeFiles(source, chain));
         if (!source.isRecoverableFrom(base)) {
@@ -209,7 +211,7 @@ public final class Recovery implements ReplayListener {
             clusterCalls.clear();
         }
         if (image != null) {
-            restart();
+            restartDecoding();
             image.forEach(this::decode);
             calls.unsaved().volume().stateBytes(image.bytes());
         }
@@ -224,7 +226,7 @@ public final class Recovery implements ReplayListener {
         return base.file();
     }
 
-    private void restart() {
+    private void restartDecoding() {
         decoding = new GraphDecoding(object.types());
     }
 
@@ -243,7 +245,7 @@ public final class Recovery implements ReplayListener {
     }
 
     private LoggedCheckpoints readLog(ObjectSource source, RecoveryRule.Base base) {
-        LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), base, this::restart, this::decode);
+        LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), base, this::restartDecoding, this::decode);
         newer.read(source, store.storage());
         checkNoGap(newer);
         return newer;
@@ -257,7 +259,7 @@ public final class Recovery implements ReplayListener {
     /** Decodes a chain of checkpoint files. If a file is damaged, reports the damage and returns false. */
     private boolean decodeFiles(ObjectSource source, List<StoredCheckpoint> chain) {
         clusterCalls.clear();
-        restart();
+        restartDecoding();
         for (StoredCheckpoint each : chain) {
             try {
                 source.read(each, this::decodeFromFile);
@@ -297,9 +299,9 @@ public final class Recovery implements ReplayListener {
         for (ObjectExtension each : object.extensions()) {
             each.decoded(decoding);
         }
-        reportCollapsed(decoding.collapsed());
-        reportUnknown(decoding.unknownFields());
-        reportFinal(decoding.differingFinalFields());
+        checkCollapsedKeys(decoding.collapsed());
+        reportUnknownFields(decoding.unknownFields());
+        checkFinalFields(decoding.differingFinalFields());
         for (String saved : decoding.skippedClasses()) {
             reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "the one that held a " + saved);
         }
@@ -321,6 +323,7 @@ public final class Recovery implements ReplayListener {
                 && newest.gap() == 0
                 && position > 0
                 && (file == null || !file.isUnderFormerName())) {
+            // No class has changed, and the table has the stored part numbers, so the next save can be incremental.
             calls.resume(decoding, file, position, newest.isAny() || file == null);
         }
     }
@@ -341,7 +344,7 @@ public final class Recovery implements ReplayListener {
         redone += clusterCalls.size();
     }
 
-    private void reportCollapsed(Set<String> kinds) {
+    private void checkCollapsedKeys(Set<String> kinds) {
         if (kinds.isEmpty()) {
             return;
         }
@@ -355,7 +358,7 @@ public final class Recovery implements ReplayListener {
         store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, object, String.join(", ", kinds));
     }
 
-    private void reportFinal(List<String> fields) {
+    private void checkFinalFields(List<String> fields) {
         if (!fields.isEmpty() && Verification.isOn()) {
             throw Verification.finalsReplaced(object, fields);
         }
@@ -370,7 +373,7 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    private void reportUnknown(List<String> fields) {
+    private void reportUnknownFields(List<String> fields) {
         // A shared store recovers an object again at each reload.
         if (!fields.isEmpty()
                 && (!store.isOfOneObject()
@@ -403,7 +406,7 @@ public final class Recovery implements ReplayListener {
 
     @Override
     public void progress(long done) {
-        if ((done & 0xFFF) != 0) {
+        if ((done & 0xFFF) != 0) { // Read the clock only once in 4,096 calls.
             return;
         }
         long now = environment.clock().nanoTime();
@@ -442,6 +445,7 @@ public final class Recovery implements ReplayListener {
         }
     }
 
+    /** Returns whether the user has chosen to skip a record, with the property {@code skipEntries}. */
     @Override
     public boolean isGivenUp(long position) {
         return Stores.of(environment)

@@ -33,15 +33,15 @@ final class Removal {
     /** Removes the object, waits until the removal is durable, and returns whether the object existed. */
     boolean run() {
         store.storage().checkAvailable();
-        store.throttle();
-        List<DurableObject> live = store.claims().keep(identities);
+        store.throttle(); // May wait for a compaction.
+        List<DurableObject> live = store.claims().keep(identities); // Blocks new claims until they are freed.
         return remove(live);
     }
 
     /** Appends the tombstone for a removal that a transaction has committed, unless another thread has done so. */
     void complete() {
         store.storage().checkAvailable();
-        List<DurableObject> live = store.claims().keep(identities);
+        List<DurableObject> live = store.claims().keep(identities); // Blocks new claims until they are freed.
         // An object that is still open will be closed by its transaction, which then calls this again.
         if (store.isRemovalPending(identities.get(0)) && live.stream().allMatch(this::isClosedByUnit)) {
             boolean unused = remove(live);
@@ -51,6 +51,7 @@ final class Removal {
     }
 
     private boolean remove(List<DurableObject> live) {
+        // A changed object exists even if the store has nothing of it yet.
         existed = live.stream().anyMatch(each -> each.context().hasChangesToSave());
         CompletableFuture<@Nullable Void> withFiles = null;
         try {
@@ -66,7 +67,7 @@ final class Removal {
             }
             return existed;
         } finally {
-            if (withFiles == null) {
+            if (withFiles == null) { // Otherwise removeWithFiles frees them, on the checkpoint writer's thread.
                 store.claims().free(identities);
             }
         }
@@ -97,7 +98,7 @@ final class Removal {
         if (!found.isEmpty()) {
             existed = true;
             found.keySet().forEach(identity -> store.context().extensions().forEach(each -> each.removing(identity)));
-            long position = store.directory().giveUp(store.storage(), found, false);
+            long position = store.directory().giveUp(store.storage(), found, /* erases= */ false);
             store.resolver().forget(own);
             store.storage().awaitDurable(position);
             store.context().extensions().forEach(StoreExtension::removed);

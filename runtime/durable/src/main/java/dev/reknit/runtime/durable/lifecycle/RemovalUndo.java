@@ -19,7 +19,7 @@ public final class RemovalUndo extends Undo {
 
     /** Marks an object for removal. The transaction holds its lock. */
     public static void mark(UndoLog log, ObjectContext object) {
-        log.begin(1, 0);
+        log.begin(1, 0); // An entry with one reference and no primitive value.
         log.put(object);
         log.end(REMOVED);
         object.removedInUnit(true);
@@ -30,6 +30,7 @@ public final class RemovalUndo extends Undo {
         ((ObjectContext) Objects.requireNonNull(log.takeReference())).removedInUnit(false);
     }
 
+    /** This entry records no write that a commit would have to save. */
     @Override
     protected boolean isAboutState() {
         return false;

@@ -26,6 +26,10 @@ public abstract class StoreHome implements ObjectHome {
 
     public abstract boolean isClosed();
 
+    /**
+     * Returns the live object for a request by key; null if there is none, it is closed for good, or it is to be
+     * replaced because only a container or a recovery has constructed it (it is <i>provisional</i>).
+     */
     @Override
     public @Nullable Object reusable(Identity identity, boolean replacesProvisional) {
         DurableObject alive = find(identity);
@@ -37,6 +41,7 @@ public abstract class StoreHome implements ObjectHome {
         return hasEnded || (context.isProvisional() && replacesProvisional) ? null : context.front();
     }
 
+    /** Completes an object's recovery, and wraps it for the cache; null if it has another identity. */
     @Override
     public @Nullable CachedObject adopt(Object object, Identity identity, Object key, Function<Object, ?> factory) {
         DurableObject durable = DurableObject.of(object);
@@ -106,7 +111,7 @@ public abstract class StoreHome implements ObjectHome {
         @Override
         public void evicted() {
             if (durable.context().saves() && !durable.checkpointer().tryLogNow()) {
-                var unused = durable.checkpointer().request(CheckpointReason.RELEASED, false);
+                var unused = durable.checkpointer().request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false);
             }
         }
     }

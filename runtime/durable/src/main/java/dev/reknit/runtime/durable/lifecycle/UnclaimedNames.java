@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnclaimedNames {
     /** Matches class names. A custom {@code name} in the annotation usually does not match. */
-    private static final Pattern CLASS =
+    private static final Pattern CLASS_NAME =
             Pattern.compile("([\\p{javaJavaIdentifierPart}]+\\.)*\\p{javaUpperCase}[\\p{javaJavaIdentifierPart}]*");
 
     private final StoreContext store;
 
     @GuardedBy("this")
-    private final Set<String> claimed = new HashSet<>();
+    private final Set<String> claimedOrReported = new HashSet<>();
 
     UnclaimedNames(StoreContext store) {
         this.store = store;
@@ -38,23 +38,25 @@ final class UnclaimedNames {
      * unclaimed names.
      */
     synchronized void claim(DurableClass type, Identity identity) {
-        if (!claimed.add(identity.name())) {
+        if (!claimedOrReported.add(identity.name())) {
             return;
         }
-        claimed.addAll(type.formerNames());
+        claimedOrReported.addAll(type.formerNames());
         Set<String> names = store.contents().names();
         if (names.contains(identity.name())) {
             return;
         }
         for (String each : names) {
-            if (CLASS.matcher(each).matches() && !isDurable(each, type.type().getClassLoader()) && claimed.add(each)) {
+            if (CLASS_NAME.matcher(each).matches()
+                    && !isDurable(each, type.type().getClassLoader())
+                    && claimedOrReported.add(each)) {
                 report(each, identity.name());
             }
         }
     }
 
     /**
-     * Reports the stored classes that the application has, but whose objects it would construct empty.
+     * Reports the stored classes that are not woven, so that their objects would start empty.
      *
      * @param loader the class loader of the durable class that opens the store. The thread's context loader may see an
      *     unwoven copy of the application
@@ -68,7 +70,7 @@ final class UnclaimedNames {
         }
         for (String each : names) {
             try {
-                Class<?> type = CLASS.matcher(each).matches() ? Class.forName(each, false, loader) : null;
+                Class<?> type = CLASS_NAME.matcher(each).matches() ? Class.forName(each, false, loader) : null;
                 if (type != null && MissingWeaving.isUnwovenDurable(type)) {
                     store.report(StoreCode.RECOVERY_CLASS_NOT_WOVEN, each, MissingWeaving.remedy(List.of(type)));
                 }
@@ -83,7 +85,7 @@ final class UnclaimedNames {
             return Class.forName(name, false, loader).isAnnotationPresent(Checkpointed.class);
         } catch (ClassNotFoundException gone) {
             return false;
-        } catch (LinkageError there) {
+        } catch (LinkageError existsButUnloadable) {
             return true;
         }
     }

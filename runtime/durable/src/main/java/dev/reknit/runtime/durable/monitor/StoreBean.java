@@ -208,7 +208,7 @@ public final class StoreBean implements StoreMXBean {
 
     @Override
     public void checkpoint(String object) {
-        CheckpointWriter.join(find(object).checkpointer().request(CheckpointReason.ASKED, true));
+        CheckpointWriter.join(find(object).checkpointer().request(CheckpointReason.ASKED, /* evenIfUnchanged= */ true));
     }
 
     @Override

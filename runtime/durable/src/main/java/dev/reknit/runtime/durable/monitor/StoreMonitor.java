@@ -10,10 +10,10 @@ import dev.reknit.runtime.view.Viewed;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Lists a store among the views of its environment while it is open, and registers its {@link StoreBean}. */
+/** Publishes an open store for monitoring: as a {@link StoreView} in its environment, and as a JMX bean. */
 public final class StoreMonitor implements StoreExtension, Viewed {
     /** The bean is registered after this delay, so that a short-lived application does not load JMX. */
-    private static final long BEAN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long BEAN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DurableStore store;
 
@@ -27,8 +27,8 @@ public final class StoreMonitor implements StoreExtension, Viewed {
         store.context().extend(monitor);
         environment.states().replaceNamed(store.toString(), StoreMonitor.class, monitor);
         if (environment == Environment.system()) {
-            var unused =
-                    SystemTime.scheduleUpkeep(environment.scheduler(), BEAN_NANOS, () -> StoreBean.register(store));
+            var unused = SystemTime.scheduleUpkeep(
+                    environment.scheduler(), BEAN_DELAY_NANOS, () -> StoreBean.register(store));
         }
     }
 

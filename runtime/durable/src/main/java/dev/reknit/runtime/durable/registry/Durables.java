@@ -65,6 +65,7 @@ public final class Durables {
      * @throws IllegalStateException if another object has its identity
      */
     public void constructed(Object self, DurableClass type) {
+        // A stand-in, the temporary instance that replays a replicated object's calls, joins no store.
         if (!isDetached && !StandIn.takes(self, type)) {
             hazards.check(type.type(), homes.isReplicated(type));
             if (homes.isReplicated(type)) {
@@ -83,7 +84,7 @@ public final class Durables {
         hazards.check(type.type(), false);
         checkReplicable(type);
         Object primary = replicas.primary().self();
-        admit(new NewObject(primary, type, type.identityOf(primary), false, replicas::begin));
+        admit(new NewObject(primary, type, type.identityOf(primary), /* byContainer= */ false, replicas::begin));
     }
 
     private static void checkReplicable(DurableClass type) {
@@ -134,7 +135,11 @@ public final class Durables {
             hazards.check(type.type(), true);
             checkReplicable(type);
         }
-        if (identity != null && homes.of(type).admit(new NewObject(self, type, identity, true, null)) == null) {
+        if (identity != null
+                && homes.of(type)
+                                .admit(new NewObject(
+                                        self, type, identity, /* byContainer= */ true, /* replicas= */ null))
+                        == null) {
             return;
         }
         String why = replicated ? whyNotReplicated(identity) : whyNotDurable(identity);
@@ -244,6 +249,7 @@ public final class Durables {
         Stores all = Stores.of(environment);
         if (!closesWithStores) {
             closesWithStores = true;
+            // Registers the means by which pools copy the state of one durable object to another.
             StateTransfer unused = environment.part(StateTransfer.class, any -> new DurableTransfer());
             all.beforeClosing(this::close);
             all.atEnd(() -> homes.openStores().forEach(DurableStore::end));

@@ -76,11 +76,11 @@ final class Homes implements OtherStores {
         if (known == null || known.store().context().storage() != store) {
             DurableStore opened = DurableStore.open(name, store, environment, this, Compactor::new);
             StoreMonitor.install(opened);
-            opened.announce(loader);
+            opened.announce(loader); // Publishes the event that the store is open.
             known = new LocalHome(opened, assembly);
             // Register the store first: a store that this one asks for an outcome may in turn have to ask this one.
-            // Asking for the outcome of an undecided transaction decides that outcome, and only the primary site may
-            // decide.
+            // A standby is not started: asking for the outcome of an undecided transaction would decide it, which
+            // only the primary site may do.
             local.put(name, known);
             if (!store.isStandby()) {
                 start(opened, loader);

@@ -67,7 +67,7 @@ public final class KeyedObjects {
     /** Sets the factory for callers that pass none. */
     public void register(Function<Object, ?> factory) {
         registered = factory;
-        deliverPassive(factory);
+        startOutboxSweep(factory);
     }
 
     public boolean hasKey() {
@@ -83,7 +83,7 @@ public final class KeyedObjects {
      */
     public @Nullable Object get(Object key, @Nullable Function<Object, ?> factory, boolean creates) {
         if (replicated && !creates) { // Another member may have removed a cached object.
-            return durables.home(type).exists(type, identity(key)) ? get(key, factory, true) : null;
+            return durables.home(type).exists(type, identity(key)) ? get(key, factory, /* creates= */ true) : null;
         }
         while (true) {
             ObjectCache.Entry entry = cached.get(key);
@@ -92,13 +92,14 @@ public final class KeyedObjects {
                 if (factory != null) {
                     entry.cached().requested(key, factory);
                 }
-                return visible(entry, key, creates);
+                return objectIfVisible(entry, key, creates);
             }
             if (entry != null) {
                 cache.remove(entry);
             }
             Identity identity = identity(key);
-            Activation own = new Activation(identity, factory != null || registered != null, true);
+            Activation own = new Activation(
+                    identity, /* replacesProvisional= */ factory != null || registered != null, /* movable= */ true);
             Activation other = loading.putIfAbsent(identity, own);
             if (other == null) {
                 try {
@@ -108,7 +109,7 @@ public final class KeyedObjects {
                     own.end();
                 }
                 cache.maintainIfDue();
-                return entry == null ? null : visible(entry, key, creates);
+                return entry == null ? null : objectIfVisible(entry, key, creates);
             }
             if (other.isOfThisThread()) {
                 return beingLoaded(identity);
@@ -117,7 +118,8 @@ public final class KeyedObjects {
         }
     }
 
-    private @Nullable Object visible(ObjectCache.Entry entry, Object key, boolean creates) {
+    /** Returns a cached object. Unless {@code creates}, returns null if it is removed or was never changed. */
+    private @Nullable Object objectIfVisible(ObjectCache.Entry entry, Object key, boolean creates) {
         CachedObject object = entry.cached();
         if (object.isRemovedByThisThread()) {
             if (creates) {
@@ -150,7 +152,7 @@ public final class KeyedObjects {
         AtomicUnit unit = runningUnit();
         return unit == null
                 ? home.remove(type, identity(key))
-                : home.removeInUnit(identity(key), unit, () -> get(key, null, false));
+                : home.removeInUnit(identity(key), unit, () -> get(key, null, /* creates= */ false));
     }
 
     private static @Nullable AtomicUnit runningUnit() {
@@ -160,7 +162,8 @@ public final class KeyedObjects {
     private CheckpointGate removalGate() {
         CheckpointGate gate = removalGate;
         if (gate == null) {
-            gate = CheckpointGate.ofAttempts(MethodHandles.lookup(), "remove", "(Ljava/lang/Object;)Z", false);
+            gate = CheckpointGate.ofAttempts(
+                    MethodHandles.lookup(), "remove", "(Ljava/lang/Object;)Z", /* withArguments= */ false);
             removalGate = gate;
         }
         return gate;
@@ -204,7 +207,7 @@ public final class KeyedObjects {
             Object key,
             @Nullable Function<Object, ?> factory,
             boolean creates) {
-        deliverPassive(factory);
+        startOutboxSweep(factory);
         ObjectHome home = durables.home(type);
         Object object = home.reusable(identity, activation.replacesProvisional());
         if (object == null
@@ -229,8 +232,8 @@ public final class KeyedObjects {
         return entry;
     }
 
-    /** Starts delivering the outbox messages of passive objects, as soon as it is known how to construct them. */
-    private void deliverPassive(@Nullable Function<Object, ?> factory) {
+    /** Starts delivering the outbox messages of unloaded objects, as soon as it is known how to construct them. */
+    private void startOutboxSweep(@Nullable Function<Object, ?> factory) {
         if (replicated
                 || OutboxFields.of(type).isEmpty()
                 || sweep.get() != null
@@ -242,7 +245,7 @@ public final class KeyedObjects {
                 durables.home(type),
                 durables.environment(),
                 type,
-                key -> get(typed(key), registered != null ? null : factory, false));
+                key -> get(typed(key), registered != null ? null : factory, /* creates= */ false));
         if (sweep.compareAndSet(null, own)) {
             own.start();
         }

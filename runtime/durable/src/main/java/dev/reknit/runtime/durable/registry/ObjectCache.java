@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps the recently used objects of one store reachable, up to a size and an idle time. Eviction only drops this
  * reference, so an object that is still in use remains the one object of its key. An object is weighed again after each
  * call that has made it grow. Thread-safe.
+ *
+ * <p>An object that may have unsaved changes is <i>pinned</i>: it stays in memory even after its eviction. {@link
+ * PinnedObjects} limits the memory of these.
  */
 final class ObjectCache {
     private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);
@@ -50,7 +53,7 @@ final class ObjectCache {
         private final PinnedObjects.Pin pin = new PinnedObjects.Pin(this);
         private volatile int weight;
         private volatile boolean isEvicted;
-        private volatile boolean isGrown;
+        private volatile boolean awaitsReweighing;
         private volatile boolean isStored;
 
         Entry(Map<Object, Entry> map, Object key, CachedObject cached) {
@@ -108,7 +111,7 @@ final class ObjectCache {
 
     /** Notes a request for an object. */
     void touch(Entry entry) {
-        if (entries.getIfPresent(entry) == null || hasGrown(entry)) {
+        if (entries.getIfPresent(entry) == null || hasGrownByHalf(entry)) {
             put(entry);
         }
         maintainIfDue();
@@ -127,7 +130,7 @@ final class ObjectCache {
         return OBJECT_BYTES + HEAP_PER_ENCODED_BYTE * object.stateBytes();
     }
 
-    private boolean hasGrown(Entry entry) {
+    private boolean hasGrownByHalf(Entry entry) {
         return weigh(entry) > entry.weight * 3L / 2;
     }
 
@@ -138,8 +141,8 @@ final class ObjectCache {
     private void used(Entry entry) {
         CachedObject object = entry.cached;
         boolean isDue = false;
-        if (!entry.isEvicted && !entry.isGrown && hasGrown(entry)) {
-            entry.isGrown = true;
+        if (!entry.isEvicted && !entry.awaitsReweighing && hasGrownByHalf(entry)) {
+            entry.awaitsReweighing = true;
             grown.add(entry);
             isDue = true;
         }
@@ -162,7 +165,7 @@ final class ObjectCache {
         }
         if (!UndoLog.isOutside()) {
             UndoLog.afterScopes(maintain);
-        } else if (!Activation.isActive()) {
+        } else if (!Activation.isActive()) { // A thread that is loading an object may hold its lock.
             maintain();
         }
     }
@@ -170,14 +173,14 @@ final class ObjectCache {
     private void maintain() {
         maintenanceDue = false;
         for (Entry each = grown.poll(); each != null; each = grown.poll()) {
-            each.isGrown = false;
+            each.awaitsReweighing = false;
             reweigh(each);
         }
         pinned.trim(this::reweigh);
     }
 
     private void reweigh(Entry entry) {
-        if (!entry.isEvicted && hasGrown(entry)) {
+        if (!entry.isEvicted && hasGrownByHalf(entry)) {
             entry.weight = weigh(entry);
             entries.asMap().replace(entry, entry);
         }

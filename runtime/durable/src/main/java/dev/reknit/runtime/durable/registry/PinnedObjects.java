@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
  * unsaved changes also counts with the growth that recently saved objects have had. Thread-safe.
  */
 final class PinnedObjects {
-    /**
-     * The interval at which an object with unsaved changes is saved immediately as a sample, to detect when changes
-     * become larger.
-     */
+    /** One in this many changed objects is saved at once, as a sample of how much a change makes an object grow. */
     private static final int SAMPLE_INTERVAL = 4;
     /** The heap space for an entry of the queue. */
     private static final int MIN_BYTES = 256;
@@ -42,7 +39,7 @@ final class PinnedObjects {
     private int unsavedCount;
 
     @GuardedBy("this")
-    private long growthBytes;
+    private long estimatedGrowthBytes;
 
     @GuardedBy("this")
     private int untilSample;
@@ -104,7 +101,7 @@ final class PinnedObjects {
         synchronized (this) {
             if (isUnsaved && !pin.isUnsaved && previous != null && previous.isUnsaved && --untilSample <= 0) {
                 untilSample = SAMPLE_INTERVAL;
-                sample = previous;
+                sample = previous; // The thread has finished with that object, unlike the current one.
             }
             remove(pin);
             queue.add(pin);
@@ -128,7 +125,7 @@ final class PinnedObjects {
 
     @GuardedBy("this")
     private boolean isFull() {
-        return knownBytes + unsavedCount * growthBytes > maxBytes;
+        return knownBytes + unsavedCount * estimatedGrowthBytes > maxBytes;
     }
 
     /**
@@ -139,7 +136,7 @@ final class PinnedObjects {
         Pin sampled = takeSample();
         ObjectCache.Entry entry = sampled == null ? null : sampled.get();
         if (entry != null) {
-            save(entry, false, reweigh);
+            save(entry, /* unpins= */ false, reweigh);
         }
         // Process each object at most once: an object that cannot be saved stays pinned, and is queued again.
         for (int left = size(); left > 0; left--) {
@@ -149,7 +146,7 @@ final class PinnedObjects {
             }
             entry = oldest.get();
             if (entry != null) {
-                save(entry, true, reweigh);
+                save(entry, /* unpins= */ true, reweigh);
             }
         }
     }
@@ -167,8 +164,9 @@ final class PinnedObjects {
         reweigh.accept(entry);
     }
 
+    /** Raises the estimate at once, but lowers it only gradually. */
     private synchronized void measured(long growth) {
-        growthBytes = Math.max(growth, growthBytes / 2);
+        estimatedGrowthBytes = Math.max(growth, estimatedGrowthBytes / 2);
     }
 
     private synchronized int size() {

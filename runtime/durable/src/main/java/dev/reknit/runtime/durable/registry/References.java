@@ -29,34 +29,40 @@ final class References implements StateOwners {
 
     @Override
     public Object find(Class<?> type, @Nullable String key) {
-        Checkpointed said = type.getAnnotation(Checkpointed.class);
-        Identity identity = new Identity(said.name().isEmpty() ? type.getName() : said.name(), key);
+        Checkpointed annotation = type.getAnnotation(Checkpointed.class);
+        Identity identity = new Identity(annotation.name().isEmpty() ? type.getName() : annotation.name(), key);
 
-        DurableObject there = durables.find(said.store(), identity);
-        Object object = there == null ? null : there.context().front();
+        DurableObject target = durables.find(annotation.store(), identity);
+        Object object = target == null ? null : target.context().front(); // The application's object.
         if (object == null) {
-            object = NestedRecoveries.within(
-                    () -> new Activation(identity, false, from.context().isMovable()).run(() -> make(type, identity)));
-            there = DurableObject.of(object);
+            object = NestedRecoveries.within(() -> new Activation(
+                            identity,
+                            /* replacesProvisional= */ false,
+                            from.context().isMovable())
+                    .run(() -> construct(type, identity)));
+            target = DurableObject.of(object);
         }
-        if (there == null || !there.identity().equals(identity)) {
+        if (target == null || !target.identity().equals(identity)) {
             throw new StateReadException("The saved state refers to " + identity
-                    + ", but for its key the constructor of " + type.getName() + " creates " + there);
+                    + ", but for its key the constructor of " + type.getName() + " creates " + target);
         }
-        there.origin().referredToBy(from);
+        target.origin().referredToBy(from);
         return object;
     }
 
+    /** Returns whether no other process reads the state. Only in a shared store has each object its own store. */
     @Override
     public boolean isExclusive() {
         return !from.context().store().isOfOneObject();
     }
 
+    /** Notes that a reference to a durable object is being saved, so that its target is saved too. */
     @Override
     public void referredTo(Object object) {
         from.calls().referred().add(object);
     }
 
+    /** Lets an object without a state of its own adopt the copy that an earlier release saved in the referrer. */
     @Override
     public boolean takesOver(Object object) {
         DurableObject durable = DurableObject.of(object);
@@ -69,7 +75,7 @@ final class References implements StateOwners {
         return true;
     }
 
-    private Object make(Class<?> type, Identity identity) {
+    private Object construct(Class<?> type, Identity identity) {
         Constructor<?> constructor = KeyConstructors.of(type);
         if (constructor == null) {
             throw new StateReadException("The saved state refers to " + identity + ", which is not loaded, and "

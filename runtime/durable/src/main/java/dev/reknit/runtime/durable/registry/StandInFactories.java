@@ -49,6 +49,7 @@ public final class StandInFactories {
      * {@link Replicated} class, because the build has checked that its journaled methods use only its state.
      */
     private static boolean mayUseInjectedFields(Class<?> type) {
+        // A non-final field may be injected if it is not saved, or has any annotation other than @FormerNames.
         return !type.isAnnotationPresent(Replicated.class)
                 && Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
                         .flatMap(each -> Stream.of(each.getDeclaredFields()))

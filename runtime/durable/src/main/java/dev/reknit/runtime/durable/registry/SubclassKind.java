@@ -35,7 +35,7 @@ public enum SubclassKind {
                 return DURABLE_BY_ITSELF;
             }
         }
-        if (GeneratedClasses.bean(type) != durable) {
+        if (GeneratedClasses.bean(type) != durable) { // The nearest class that is not generated.
             return UNWOVEN;
         }
         return GeneratedClasses.isKnownToPassOn(type.getName()) ? PASSES_ON : MADE;

@@ -22,14 +22,14 @@ public final class DurableTransfer implements StateTransfer {
         return Arrays.stream(instances)
                 .allMatch(each -> each instanceof Saveable
                         && each.getClass() == instances[0].getClass()
-                        && isCopied(DurableObject.of(each)));
+                        && mayBeCopied(DurableObject.of(each)));
     }
 
     /**
      * Returns whether an object's state may be copied. An object with an outbox is not copied, since its messages would
      * be delivered twice.
      */
-    private static boolean isCopied(@Nullable DurableObject durable) {
+    private static boolean mayBeCopied(@Nullable DurableObject durable) {
         return durable != null && OutboxFields.of(durable.type()).isEmpty();
     }
 
@@ -40,15 +40,16 @@ public final class DurableTransfer implements StateTransfer {
         target.lock().lockInterruptibly();
         try {
             Object self = Objects.requireNonNull(target.object());
-            target.unsaved().pending().replaced();
+            target.unsaved().pending().replaced(); // The whole state has to be saved again.
             image.fill(self);
-            Settling.recovered(self);
+            Settling.recovered(self); // Runs the @AfterRecovery methods.
         } finally {
             target.lock().unlock();
         }
         CheckpointWriter.checkOutsideCalls();
-        CheckpointWriter.join(
-                Objects.requireNonNull(DurableObject.of(to)).checkpointer().request(CheckpointReason.ASKED, true));
+        CheckpointWriter.join(Objects.requireNonNull(DurableObject.of(to))
+                .checkpointer()
+                .request(CheckpointReason.ASKED, /* evenIfUnchanged= */ true));
     }
 
     private static StateImage image(DurableObject source) throws InterruptedException {

@@ -14,17 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One of the instances behind the proxy of a {@code @Redundant} class. Provides the methods by which a standby receives
- * the current state. Guarded by the lock of its {@linkplain ReplicaSet place}.
+ * the current state. Guarded by the lock of its place.
+ *
+ * <p>A replica's <i>place</i> is the {@link DurableObject} that it currently occupies. Only the primary's place writes
+ * to the store, and a failover swaps the places of two replicas.
  */
 public final class Replica {
-    private static final int MAX_READINGS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final int number;
     private final Object self;
     private volatile @Nullable DurableObject place;
 
     /** Whether this replica has executed all calls since it received the state. Guarded by the lock of the proxy. */
-    private boolean markInSync;
+    private boolean inSync;
 
     /**
      * Whether the replica's whole state has been traversed since it was loaded. Objects that calls add later are
@@ -57,12 +60,12 @@ public final class Replica {
     }
 
     boolean isInSync() {
-        return markInSync;
+        return inSync;
     }
 
     /** Marks this replica's state as outdated. */
     void fallBehind() {
-        markInSync = false;
+        inSync = false;
         InstanceLock lock = place().lock();
         lock.lock();
         try {
@@ -80,15 +83,15 @@ public final class Replica {
     /**
      * Loads the state of another replica.
      *
-     * @return as {@link StateImage#fill}
+     * @return this replica's copies of the values that were captured with the state
      */
     @Nullable
     Object[] load(StateImage image) {
         List<@Nullable Object[]> values = new ArrayList<>(1);
         apart(() -> {
-            markInSync = false;
+            inSync = false;
             values.add(fill(image));
-            Settling.recovered(self);
+            Settling.recovered(self); // Runs the @AfterRecovery methods.
             watch();
         });
         return values.get(0);
@@ -97,10 +100,10 @@ public final class Replica {
     /**
      * Loads the newest checkpoint of the store, without the calls after it.
      *
-     * @param birth the initial state, on which the journal builds
+     * @param initialState the initial state, on which the journal builds
      */
-    Recovery loadCheckpoint(StateImage birth) {
-        fill(birth);
+    Recovery loadCheckpoint(StateImage initialState) {
+        fill(initialState);
         Recovery begun = new Recovery(place().calls(), self);
         begun.load();
         recovery = begun;
@@ -112,12 +115,12 @@ public final class Replica {
      *
      * @return how many calls were replayed
      */
-    long restore(StateImage birth) {
+    long restore(StateImage initialState) {
         long[] replayed = {0};
         apart(() -> {
-            markInSync = false;
-            replayed[0] = replay(birth);
-            Settling.recovered(self);
+            inSync = false;
+            replayed[0] = replay(initialState);
+            Settling.recovered(self); // Runs the @AfterRecovery methods.
             watch();
         });
         return replayed[0];
@@ -127,16 +130,16 @@ public final class Replica {
      * Replays the stored calls on this replica. Retries after a failure, because a checkpoint that completes meanwhile
      * may delete the files being read.
      */
-    private long replay(StateImage birth) {
-        for (int reading = 1; ; reading++) {
+    private long replay(StateImage initialState) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 Recovery known = recovery;
-                return (known != null && known.lacksOnlyCalls() ? known : loadCheckpoint(birth))
+                return (known != null && known.lacksOnlyCalls() ? known : loadCheckpoint(initialState))
                         .replay()
                         .entries();
             } catch (RuntimeException failure) {
                 recovery = null;
-                if (reading == MAX_READINGS || (failure instanceof ReplayException && failure.getCause() != null)) {
+                if (attempt == MAX_ATTEMPTS || (failure instanceof ReplayException && failure.getCause() != null)) {
                     throw failure;
                 }
             }
@@ -157,7 +160,7 @@ public final class Replica {
             watched = true;
         }
         place().unsaved().markInSync();
-        markInSync = true;
+        inSync = true;
     }
 
     /** Runs a task with the lock of this replica's place, and outside of any scope of this thread. */

@@ -39,18 +39,19 @@ final class ReplicaAlignment {
     }
 
     /**
-     * Resynchronizes the hot standbys that are behind, if it is time to copy the state again.
+     * Resynchronizes the hot standbys that are behind. Copying the state is expensive, so unless the replicas vote,
+     * this happens only once enough calls have passed to amortize the previous copy.
      *
      * @param ejectedToo whether to include the standbys that the pool has ejected
      * @return the standbys that can execute the call
      */
-    List<Replica> lineUp(ReplicaPool.Round round, boolean ejectedToo) {
-        replicas.findStrays();
+    List<Replica> synchronizeStandbys(ReplicaPool.Round round, boolean ejectedToo) {
+        replicas.findStrays(); // Marks the standbys that may differ from the primary as behind.
         List<Replica> wanted = replicas.standbys();
         wanted.removeIf(each -> !ejectedToo && !round.isFit(each.number()));
-        boolean mayCopy = replicas.mayCopy();
+        boolean isCopyAffordable = replicas.isCopyAffordable();
         for (Replica each : wanted) {
-            if (mayCopy && !each.isInSync()) {
+            if (isCopyAffordable && !each.isInSync()) {
                 try {
                     align(each);
                 } catch (RuntimeException failure) {
@@ -69,9 +70,11 @@ final class ReplicaAlignment {
     private void align(Replica behind) {
         Environment environment = replicas.environment();
         long began = environment.clock().nanoTime();
-        save();
+        logUnsavedChanges();
+        // The standby gets all changes so far, so they no longer count as a divergence of the primary.
         durable.unsaved().markInSync();
         if (enclosed) {
+            // The enclosing call may still roll back changes that the standby has copied.
             log.afterwards(() -> durable.unsaved().drift().markDiverged());
         }
         StateImage image = replicas.image(replicas.primary());
@@ -80,7 +83,7 @@ final class ReplicaAlignment {
                         .anyMatch(
                                 each -> each.isInSync() && !replicas.image(each).isSame(image));
         Source source = Source.PRIMARY;
-        if (disputed && !isEntangled()) {
+        if (disputed && !primaryMayRollBack()) {
             source = restore(behind);
         } else {
             behind.load(image);
@@ -93,24 +96,25 @@ final class ReplicaAlignment {
                 environment.clock().nanoTime() - began));
     }
 
-    /** Prepares a standby to replace the primary, which must not be {@linkplain #isEntangled entangled}. */
+    /** Prepares a standby to replace the primary. Requires that {@link #primaryMayRollBack} is false. */
     Source prepare(Replica standby) {
         return replicas.isHot() && standby.isInSync() ? Source.OWN : restore(standby);
     }
 
+    /** Loads a standby from the store if that has all changes of the primary, and otherwise from the primary. */
     private Source restore(Replica standby) {
-        save();
+        logUnsavedChanges();
         if (durable.store().storage().failure() == null
                 && !durable.unsaved().pending().hasUnlogged()
                 && (journaled || !enclosed)) {
-            return new Source("the store", standby.restore(replicas.birth()));
+            return new Source("the store", standby.restore(replicas.initialState()));
         }
         standby.load(replicas.image(replicas.primary()));
         return Source.PRIMARY;
     }
 
     /** Writes the primary's unsaved changes to the journal. A journaled call has already done so at its start. */
-    private void save() {
+    private void logUnsavedChanges() {
         if (!journaled && !enclosed && durable.store().storage().failure() == null) {
             durable.calls().beforeCall(log, log.mark());
         }
@@ -120,25 +124,26 @@ final class ReplicaAlignment {
      * Returns whether an enclosing or concurrent call has changed the primary and may still roll back that change. Such
      * a rollback would be impossible in a successor of the primary.
      */
-    boolean isEntangled() {
+    boolean primaryMayRollBack() {
         return !durable.context().isSettled()
                 || (log.unit() != null && log.unit() == replicas.changedBy())
-                || hasChanged(0, true);
+                || hasChanged(/* from= */ 0, /* ofPrimary= */ true);
     }
 
-    /** Whether another durable object was changed since a mark of the log. */
-    boolean hasChangedOthers(int mark) {
-        return log.mark() > mark && hasChanged(mark, false);
+    /** Returns whether another durable object was changed since an index of the undo log. */
+    boolean hasChangedOthers(int from) {
+        return log.mark() > from && hasChanged(from, /* ofPrimary= */ false);
     }
 
-    private boolean hasChanged(int mark, boolean own) {
+    /** Searches the undo log for a write to the primary or, if not {@code ofPrimary}, to another durable object. */
+    private boolean hasChanged(int from, boolean ofPrimary) {
         boolean[] found = {false};
-        log.changedSince(mark, new ChangedObjects() {
+        log.changedSince(from, new ChangedObjects() {
             @Override
             public void changed(Object object) {
                 Keeper keeper = Keeper.of(object);
                 found[0] |=
-                        keeper != null && (keeper == durable.unsaved().table().keeper()) == own;
+                        keeper != null && (keeper == durable.unsaved().table().keeper()) == ofPrimary;
             }
 
             @Override

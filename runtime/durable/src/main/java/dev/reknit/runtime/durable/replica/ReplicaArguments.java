@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaArguments {
     private final ReplicaSet replicas;
     private final @Nullable Object[] given;
-    private final boolean areValues;
+    private final boolean areValues; // Immutable values need no copies.
     private final byte @Nullable [] encoded;
     private boolean hasParts;
 
@@ -24,26 +24,27 @@ final class ReplicaArguments {
             values &= ValueCopier.isValue(each);
         }
         this.areValues = values;
-        this.encoded = values ? null : replicas.copier().encode(given, this::isPart);
+        this.encoded = values ? null : replicas.copier().encode(given, this::noteIfPart);
         if (!canBeCopied()) {
-            hasParts = Arrays.stream(given).anyMatch(this::leadsToPart);
+            hasParts = Arrays.stream(given).anyMatch(this::refersToPart);
         }
     }
 
     /**
      * Returns whether an object counts as a part of the primary's state. Records and immutable JDK objects are
-     * identified by their contents, so they do not count.
+     * identified by their contents, so they do not count. Sets {@link #hasParts} if it finds a part.
      */
-    private boolean isPart(Object object) {
-        boolean is = replicas.durable().unsaved().watchList().mayBePart(object)
+    private boolean noteIfPart(Object object) {
+        boolean isPart = replicas.durable().unsaved().watchList().mayBePart(object)
                 && (object instanceof Saveable || StateImage.canChange(object));
-        hasParts |= is;
-        return is;
+        hasParts |= isPart;
+        return isPart;
     }
 
-    private boolean leadsToPart(@Nullable Object argument) {
+    private boolean refersToPart(@Nullable Object argument) {
         boolean[] found = {false};
-        return replicas.copier().encode(argument, each -> found[0] |= isPart(each)) != null && found[0];
+        // The encoding serves only to visit every object that the argument reaches.
+        return replicas.copier().encode(argument, each -> found[0] |= noteIfPart(each)) != null && found[0];
     }
 
     boolean canBeCopied() {
@@ -74,7 +75,7 @@ final class ReplicaArguments {
     Object[] moveTo(Replica standby) {
         @Nullable Object[] parts = new Object[given.length];
         for (int i = 0; i < parts.length; i++) {
-            parts[i] = leadsToPart(given[i]) ? given[i] : null;
+            parts[i] = refersToPart(given[i]) ? given[i] : null;
         }
         @Nullable Object[] moved = standby.load(replicas.image(replicas.primary(), parts));
         for (int i = 0; i < moved.length; i++) {

@@ -39,11 +39,11 @@ final class ReplicaCall {
     private final DurableObject durable;
     private final ReplicaMethod method;
     private final UndoLog log;
-    private final int mark;
+    private final int undoStart; // The end of the undo log, log.mark(), when the call began.
     private final SameInputs inputs;
     private final ReplicaAlignment alignment;
     private @Nullable Object[] arguments;
-    private Round round;
+    private Round round; // Collects the replicas' outcomes and votes for the pool, which ejects unfit ones.
 
     /** Whether the primary has called the proxy. */
     private boolean reentered;
@@ -54,7 +54,7 @@ final class ReplicaCall {
         this.method = method;
         this.arguments = arguments;
         this.log = log;
-        this.mark = log.mark();
+        this.undoStart = log.mark();
         this.inputs = new SameInputs(durable.journal());
         this.alignment = new ReplicaAlignment(replicas, log, inputs.isJournaled());
         this.round = newRound();
@@ -72,8 +72,8 @@ final class ReplicaCall {
     /** Executes the call. */
     @Nullable
     Object run() throws Throwable {
-        Attempt answer = replicas.isHot() ? onAll() : failOver(lead());
-        if (answer.isKept() && log.mark() != mark) {
+        Attempt answer = replicas.isHot() ? runOnAll() : failOver(runOnPrimary());
+        if (answer.keepsChanges() && log.mark() != undoStart) {
             replicas.changedBy(log.unit());
         }
         if (answer.failure != null) {
@@ -91,12 +91,12 @@ final class ReplicaCall {
         reentered = true;
     }
 
-    private Attempt onAll() throws Throwable {
+    private Attempt runOnAll() throws Throwable {
         ReplicaArguments copies = new ReplicaArguments(replicas, arguments);
         if (!copies.canBeCopied() || (copies.hasParts() && !replicas.votes())) {
-            replicas.findStrays();
-            return alone(
-                    failOver(lead()),
+            replicas.findStrays(); // Marks the standbys that may differ from the primary as behind.
+            return finishUnreplicated(
+                    failOver(runOnPrimary()),
                     copies.hasParts()
                             ? "receives an object of the state"
                             : "receives an argument that cannot be copied");
@@ -104,12 +104,12 @@ final class ReplicaCall {
         if (replicas.votes()) {
             return vote(copies);
         }
-        List<Replica> followers = alignment.lineUp(round, false);
-        Attempt answer = failOver(lead());
-        if (answer.reachesOut) {
-            return alone(answer);
+        List<Replica> followers = alignment.synchronizeStandbys(round, /* ejectedToo= */ false);
+        Attempt answer = failOver(runOnPrimary());
+        if (answer.hasOutsideEffects) {
+            return finishUnreplicated(answer);
         }
-        if (answer.isKept()) {
+        if (answer.keepsChanges()) {
             followers.removeIf(each -> each == replicas.primary() || !each.isInSync());
             followers.forEach(each -> each.apart(() -> repeat(each, copies.copy(), answer)));
             repeatedBy(followers);
@@ -118,25 +118,25 @@ final class ReplicaCall {
     }
 
     private void repeat(Replica standby, @Nullable Object[] own, Attempt answer) {
-        Attempt attempt = follow(standby, own);
+        Attempt attempt = runOnStandby(standby, own);
         attempt.end();
-        if (attempt.isKept()) {
+        if (attempt.keepsChanges()) {
             round.succeeded(standby.number());
         } else {
             round.failed(standby.number(), Objects.requireNonNull(attempt.failure));
         }
-        if (!attempt.isKept() || (attempt.failure == null) != (answer.failure == null)) {
+        if (!attempt.keepsChanges() || (attempt.failure == null) != (answer.failure == null)) {
             standby.fallBehind();
         }
     }
 
-    private Attempt alone(Attempt answer) {
-        return alone(answer, "calls the proxy, or changes another durable object");
+    private Attempt finishUnreplicated(Attempt answer) {
+        return finishUnreplicated(answer, "calls the proxy, or changes another durable object");
     }
 
     /** Finishes a call that no standby repeats. */
-    private Attempt alone(Attempt answer, String why) {
-        boolean changed = answer.isKept() && log.mark() != mark;
+    private Attempt finishUnreplicated(Attempt answer, String why) {
+        boolean changed = answer.keepsChanges() && log.mark() != undoStart;
         if (changed) {
             durable.unsaved().drift().markDiverged();
         }
@@ -157,7 +157,7 @@ final class ReplicaCall {
      * executed it are ahead of the primary.
      */
     private void repeatedBy(List<Replica> followers) {
-        if (log.mark() == mark && !inputs.isJournaled()) {
+        if (log.mark() == undoStart && !inputs.isJournaled()) {
             return;
         }
         for (Replica each : replicas.standbys()) {
@@ -183,7 +183,8 @@ final class ReplicaCall {
             round.succeeded(first.replica.number());
             return first;
         }
-        if (round.consumes() || alignment.isEntangled()) {
+        // No failover if the attempt has used up an argument, such as a stream, or the primary cannot be replaced.
+        if (round.consumes() || alignment.primaryMayRollBack()) {
             return first;
         }
         long began = now();
@@ -191,14 +192,14 @@ final class ReplicaCall {
                 new LinkedHashMap<>(Map.of(first.replica, Objects.requireNonNull(first.failure)));
         List<Attempt> failed = new ArrayList<>(List.of(first));
         for (Replica each : successors()) {
-            if (!round.isFit(each.number()) && replicas.isLarge() && isRefusedByMost(failed)) {
+            if (!round.isFit(each.number()) && replicas.isLarge() && hasMajorityFailedAlike(failed)) {
                 // Stop here; otherwise each expected exception would cause the state to be copied for a broken replica.
                 break;
             }
             try {
                 Attempt attempt = takeOver(each, Fields.describe(first.failure), began);
                 if (!attempt.isFault()) {
-                    blame(failures);
+                    recordFailures(failures);
                     round.succeeded(each.number());
                     return attempt;
                 }
@@ -212,7 +213,7 @@ final class ReplicaCall {
         return commonFailure(failed, failures);
     }
 
-    private boolean isRefusedByMost(List<Attempt> failed) {
+    private boolean hasMajorityFailedAlike(List<Attempt> failed) {
         return 2 * failed.size() > replicas.size()
                 && failed.stream()
                                 .map(each -> String.valueOf(each.failure))
@@ -221,6 +222,7 @@ final class ReplicaCall {
                         == 1;
     }
 
+    /** Returns the standbys: first the hot ones that are in sync, and last the ejected ones. */
     private List<Replica> successors() {
         List<Replica> standbys = replicas.standbys();
         standbys.sort(Comparator.comparing(
@@ -242,7 +244,7 @@ final class ReplicaCall {
             promote(next);
             boolean stays = false;
             try {
-                Attempt attempt = lead(own);
+                Attempt attempt = runOnPrimary(own);
                 attempt.end();
                 stays = !attempt.isFault();
                 if (stays) {
@@ -310,15 +312,15 @@ final class ReplicaCall {
                         .filter(other -> !Objects.equals(other.getMessage(), common.getMessage()))
                         .forEach(other -> Suppressed.add(common, other));
                 alike.forEach(other -> failures.remove(other.replica));
-                blame(failures);
+                recordFailures(failures);
                 return each;
             }
         }
-        blame(failures);
+        recordFailures(failures);
         throw round.exhausted();
     }
 
-    private void blame(Map<Replica, Throwable> failures) {
+    private void recordFailures(Map<Replica, Throwable> failures) {
         failures.forEach((replica, failure) -> {
             round.failed(replica.number(), failure);
             replica.fallBehind();
@@ -332,18 +334,18 @@ final class ReplicaCall {
         boolean ejectedToo = false;
         for (int left = replicas.size(); ; left--) {
             Poll poll = new Poll(copies, ejectedToo);
-            Attempt own = lead();
-            if (own.reachesOut) {
-                return alone(failOver(own));
+            Attempt own = runOnPrimary();
+            if (own.hasOutsideEffects) {
+                return finishUnreplicated(failOver(own));
             }
-            if (own.failure != null && round.stops(own.failure)) {
+            if (own.failure != null && round.stops(own.failure)) { // The thread was interrupted.
                 own.end();
                 return own;
             }
             BitSet majority = poll.take(own);
             if (majority.get(own.replica.number())) {
                 poll.judge();
-                if (own.isKept()) {
+                if (own.keepsChanges()) {
                     repeatedBy(poll.voters);
                 }
                 return own;
@@ -351,7 +353,7 @@ final class ReplicaCall {
             if (left == 0 || (majority.isEmpty() && (ejectedToo || poll.voters.size() == replicas.size() - 1))) {
                 throw round.noMajority();
             }
-            ejectedToo = majority.isEmpty();
+            ejectedToo = majority.isEmpty(); // Without a majority, the ejected replicas vote next time too.
             if (!majority.isEmpty()) {
                 depose(own, poll, copies);
             }
@@ -362,7 +364,7 @@ final class ReplicaCall {
 
     /** Replaces an outvoted primary by a member of the majority. */
     private void depose(Attempt outvoted, Poll poll, ReplicaArguments copies) {
-        if (alignment.isEntangled()) {
+        if (alignment.primaryMayRollBack()) {
             throw new ResultRejectedException(
                     method.guarded().site() + ": the primary of " + durable
                             + " contradicts the majority, and cannot be replaced within a call that has changed"
@@ -398,7 +400,7 @@ final class ReplicaCall {
         private @Nullable Throwable broken;
 
         Poll(ReplicaArguments copies, boolean ejectedToo) {
-            voters = alignment.lineUp(round, ejectedToo);
+            voters = alignment.synchronizeStandbys(round, ejectedToo);
             StateImage image = copies.hasParts() ? replicas.image(replicas.primary(), arguments) : null;
             // Copy outside of the scope, because inside it the copies would count as changes of the primary.
             UndoLog.apart(() -> voters.forEach(each -> given.add(image == null ? copies.copy() : each.load(image))));
@@ -415,12 +417,13 @@ final class ReplicaCall {
             return majority;
         }
 
+        /** Runs the next voter recursively, so that all scopes are still open when the votes are counted. */
         private void askAfter(Attempt attempt) {
             int next = attempts.size();
             attempts.add(attempt);
             try {
                 if (next < voters.size()) {
-                    voters.get(next).apart(() -> askAfter(follow(voters.get(next), given.get(next))));
+                    voters.get(next).apart(() -> askAfter(runOnStandby(voters.get(next), given.get(next))));
                 } else {
                     count();
                 }
@@ -455,22 +458,22 @@ final class ReplicaCall {
 
     // ---- attempts
 
-    private Attempt lead() {
-        return lead(arguments);
+    private Attempt runOnPrimary() {
+        return runOnPrimary(arguments);
     }
 
-    private Attempt lead(@Nullable Object[] given) {
+    private Attempt runOnPrimary(@Nullable Object[] given) {
         durable.unsaved().drift().leads(true);
         try (SameInputs.Use ignored = replicas.isHot() || inputs.isJournaled() ? inputs.lead() : () -> {}) {
             Attempt attempt = new Attempt(replicas.primary(), given);
-            attempt.reachesOut = replicas.isHot() && (reentered || alignment.hasChangedOthers(mark));
+            attempt.hasOutsideEffects = replicas.isHot() && (reentered || alignment.hasChangedOthers(undoStart));
             return attempt;
         } finally {
             durable.unsaved().drift().leads(false);
         }
     }
 
-    private Attempt follow(Replica standby, @Nullable Object[] given) {
+    private Attempt runOnStandby(Replica standby, @Nullable Object[] given) {
         try (SameInputs.Use ignored = inputs.follow(standby.place().journal(), log.unit() != null)) {
             return new Attempt(standby, given);
         }
@@ -491,7 +494,7 @@ final class ReplicaCall {
         private boolean rejected;
 
         /** Whether the attempt had effects outside of the replica, which standbys must not repeat. */
-        private boolean reachesOut;
+        private boolean hasOutsideEffects;
 
         Attempt(Replica replica, @Nullable Object[] given) {
             this.replica = replica;
@@ -505,27 +508,29 @@ final class ReplicaCall {
             }
         }
 
-        boolean isKept() {
+        boolean keepsChanges() {
             return failure == null || !(rejected || method.restoring().matches(failure));
         }
 
         /** Returns whether the attempt failed in a way that another replica may avoid. */
         boolean isFault() {
-            return failure != null && !isKept() && (rejected || round.leadsOn(failure));
+            return failure != null && !keepsChanges() && (rejected || round.leadsOn(failure));
         }
 
         void end() {
-            if (failure != null && !isKept()) {
+            if (failure != null && !keepsChanges()) {
                 scope.failed(failure);
                 return;
             }
             UnsavedState state = replica.place().unsaved();
+            // A standby only repeats the primary's changes, so its commit is no divergence.
             state.drift().repeated(replica != replicas.primary());
             scope.succeeded();
             state.drift().repeated(false);
         }
     }
 
+    /** Marks the primary as diverged if it rolls back a call that the standbys have already committed. */
     private static final class RepeatedUndo extends Undo {
         @Override
         protected void undo(UndoLog log) {
@@ -534,6 +539,7 @@ final class ReplicaCall {
             state.drift().markDiverged();
         }
 
+        /** This entry contributes to no hash of a call's writes. */
         @Override
         protected boolean isIn(Digested which) {
             return false;

@@ -15,7 +15,8 @@ import java.util.List;
  *
  * @param hash the journal's hash of the calls so far
  * @param root the number of the object in the records
- * @param labels the result of {@link dev.reknit.runtime.encoding.compare.EffectFingerprints#saveLabels}. Earlier releases
+ * @param notes describe renamed and retained fields to members that run another version of the application
+ * @param labels identify the parts in the fingerprints by which members compare a call's effects. Earlier releases
  *     cannot read labels, but there are none until a fingerprint has been taken
  */
 public record ReplicaImage(long hash, long root, EncodedRecords records, FieldNotes notes, byte[] labels) {
@@ -70,15 +71,15 @@ public record ReplicaImage(long hash, long root, EncodedRecords records, FieldNo
     }
 
     public byte[] bytes() {
-        byte[] said = notes.text().getBytes(StandardCharsets.UTF_8);
-        int ofLabels = labels.length == 0 ? 0 : 2 * Integer.BYTES + labels.length;
-        int[] length = {2 * Long.BYTES + 2 * Integer.BYTES + said.length + ofLabels};
+        byte[] noteBytes = notes.text().getBytes(StandardCharsets.UTF_8);
+        int labelRecordBytes = labels.length == 0 ? 0 : 2 * Integer.BYTES + labels.length;
+        int[] length = {2 * Long.BYTES + 2 * Integer.BYTES + noteBytes.length + labelRecordBytes};
         records.forEach((type, record) -> length[0] = Math.addExact(length[0], 2 * Integer.BYTES + record.length));
         ByteBuffer to = ByteBuffer.allocate(length[0]).putLong(hash).putLong(root);
         records.forEach((type, record) -> to.putInt(type).putInt(record.length).put(record));
         if (labels.length > 0) {
             to.putInt(LABELS).putInt(labels.length).put(labels);
         }
-        return to.putInt(NOTES).putInt(said.length).put(said).array();
+        return to.putInt(NOTES).putInt(noteBytes.length).put(noteBytes).array();
     }
 }

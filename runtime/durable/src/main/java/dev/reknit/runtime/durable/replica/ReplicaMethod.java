@@ -37,11 +37,12 @@ public record ReplicaMethod(
         String name = signature.substring(0, signature.indexOf('('));
         String descriptor = signature.substring(name.length());
         GuardedMethod method = GuardedMethod.find(lookup, name, descriptor);
-        Checkpointed said = method.annotation(Checkpointed.class);
-        FailureMatcher restoring =
-                said == null || method.annotation(Journaled.class) != null || method.annotation(Atomic.class) != null
-                        ? FailureMatcher.any()
-                        : new FailureMatcher(said.restoreOn(), said.skipOn());
+        Checkpointed checkpointed = method.annotation(Checkpointed.class);
+        FailureMatcher restoring = checkpointed == null
+                        || method.annotation(Journaled.class) != null
+                        || method.annotation(Atomic.class) != null
+                ? FailureMatcher.any()
+                : new FailureMatcher(checkpointed.restoreOn(), checkpointed.skipOn());
         Method code =
                 lookup.lookupClass().getDeclaredMethod(body, method.method().getParameterTypes());
         return new ReplicaMethod(
@@ -51,7 +52,8 @@ public record ReplicaMethod(
                         lookup,
                         name,
                         descriptor,
-                        method.annotation(Journaled.class) != null || (said != null && said.arguments())),
+                        /* withArguments= */ method.annotation(Journaled.class) != null
+                                || (checkpointed != null && checkpointed.arguments())),
                 restoring,
                 OF_OBJECT.contains(signature),
                 new AtomicBoolean());

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <i>spoiled</i> until its store has reloaded it. Guarded by the object's lock, except for {@link #written}.
  */
 final class ReplicaParts implements ObjectTable.Listener {
+    /** For encodings that run only for their side effect: the table numbers and watches each part that they reach. */
     private static final RecordSink NOWHERE = (type, bytes, length) -> {};
 
     private final Object self;
@@ -66,20 +67,20 @@ final class ReplicaParts implements ObjectTable.Listener {
     /** Encodes the whole state. {@code hash} is the journal's hash of the calls. */
     ReplicaImage save(long hash, StateTypes types) {
         EncodedRecords records = new EncodedRecords();
-        GraphEncoding encoding = new GraphEncoding(table, records, true);
+        GraphEncoding encoding = new GraphEncoding(table, records, /* whole= */ true);
         long root = writeAll(encoding);
         return ReplicaImage.of(hash, root, records, types, fingerprints.saveLabels(encoding));
     }
 
     /** Starts to watch all objects of the state. */
     void watchAll() {
-        long unused = writeAll(new GraphEncoding(table, NOWHERE, true));
+        long unused = writeAll(new GraphEncoding(table, NOWHERE, /* whole= */ true));
     }
 
     private long writeAll(GraphEncoding encoding) {
         long root = encoding.root(self);
         encoding.finish();
-        table.letGo();
+        table.letGo(); // Makes the table's references weak.
         changed = ChangedParts.nothing();
         return root;
     }
@@ -92,7 +93,7 @@ final class ReplicaParts implements ObjectTable.Listener {
         for (Object each : arguments) {
             if (!OrderedCalls.isValue(each)) {
                 long unused = new GraphEncoding(table, NOWHERE).root(arguments);
-                table.letGo();
+                table.letGo(); // Makes the table's references weak.
                 return;
             }
         }
@@ -123,16 +124,16 @@ final class ReplicaParts implements ObjectTable.Listener {
             return keeper().keeps(marked) || table.isKnown(object);
         }
         if (!changed.isEmpty()) {
-            UndoLog.apart(this::catchUp);
+            UndoLog.apart(this::addNewPartsToTable);
         }
         return table.isKnown(object);
     }
 
-    private void catchUp() {
+    private void addNewPartsToTable() {
         try {
-            if (changed.isKnown()) {
-                changed.writeTo(new GraphEncoding(table, NOWHERE), true);
-                table.letGo();
+            if (changed.isKnown()) { // Otherwise any part may have changed.
+                changed.writeTo(new GraphEncoding(table, NOWHERE), /* keepsOrder= */ true);
+                table.letGo(); // Makes the table's references weak.
             } else {
                 watchAll();
             }
@@ -142,6 +143,7 @@ final class ReplicaParts implements ObjectTable.Listener {
         changed = ChangedParts.nothing();
     }
 
+    /** Called on the writing thread, after a part was written outside of this object's scopes. */
     @Override
     public void written(Object object) {
         Marked marked = (Marked) object;

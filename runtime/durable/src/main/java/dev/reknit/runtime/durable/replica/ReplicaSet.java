@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaSet implements ObjectExtension {
     private static final long COPIED_BYTES_PER_CALL = 2 << 10;
-    private static final long MANY = 1_000;
+    private static final long MAX_CHEAP_PARTS_AND_CALLS = 1_000;
     private static final String STANDBY =
             "this replica is a standby. Call the object that new has returned; do not hand out this, or lambdas that use it";
 
@@ -65,7 +65,7 @@ public final class ReplicaSet implements ObjectExtension {
      * The initial state, as the constructor left it. This field and the copier are null until the replicas have been
      * assigned their places.
      */
-    private @Nullable StateImage birth;
+    private @Nullable StateImage initialState;
 
     private @Nullable ValueCopier copier;
 
@@ -76,13 +76,13 @@ public final class ReplicaSet implements ObjectExtension {
     private @Nullable HeldLocks changedBy;
 
     /** The part of the last copy's cost that later calls have not amortized yet. */
-    private long owedBytes;
+    private long unamortizedBytes;
 
-    public ReplicaSet(Object front, List<Replica> all, Redundant said, ReplicaPool pool) {
+    public ReplicaSet(Object front, List<Replica> all, Redundant annotation, ReplicaPool pool) {
         this.front = front;
         this.all = all;
-        this.standby = said.standby();
-        this.votes = said.strategy() == Strategy.VOTE;
+        this.standby = annotation.standby();
+        this.votes = annotation.strategy() == Strategy.VOTE;
         this.pool = pool;
         this.primary = all.get(0);
         this.lock = InstanceLock.of(primary.self());
@@ -99,7 +99,7 @@ public final class ReplicaSet implements ObjectExtension {
         durable.context().extend(this);
         primary.place(durable);
         copier = new ValueCopier(durable.context().types());
-        birth = image(primary);
+        initialState = image(primary);
         for (Replica each : standbys()) {
             each.place(standbyOf(durable, each.self()));
             each.apart(() -> separate(each));
@@ -123,12 +123,13 @@ public final class ReplicaSet implements ObjectExtension {
         return standby;
     }
 
+    /** Gives a standby its own copy of the initial state, unless it has an equal one that shares no mutable object. */
     private void separate(Replica replica) {
         StateTypes types = durable().context().types();
-        if (image(replica).isSame(birth()) && StateImage.shared(primary.self(), replica.self(), types) == null) {
+        if (image(replica).isSame(initialState()) && StateImage.shared(primary.self(), replica.self(), types) == null) {
             return;
         }
-        birth().fill(replica.self());
+        initialState().fill(replica.self());
         Object shared = StateImage.shared(primary.self(), replica.self(), types);
         if (shared != null) {
             throw new IllegalStateException("The replicas of " + durable() + " have one "
@@ -174,8 +175,8 @@ public final class ReplicaSet implements ObjectExtension {
             DurableObject place = replica.place();
             if (place.lock() != lock && place.lock().tryLock()) {
                 try {
-                    if (replica.place() == place) {
-                        prepare(replica, () -> replica.apart(() -> replica.loadCheckpoint(birth())));
+                    if (replica.place() == place) { // No failover has swapped the places meanwhile.
+                        prepare(replica, () -> replica.apart(() -> replica.loadCheckpoint(initialState())));
                     }
                 } finally {
                     place.lock().unlock();
@@ -236,7 +237,7 @@ public final class ReplicaSet implements ObjectExtension {
         }
         ReplicaCall call = new ReplicaCall(this, method, arguments, log);
         running = call;
-        owedBytes -= COPIED_BYTES_PER_CALL;
+        unamortizedBytes -= COPIED_BYTES_PER_CALL;
         try {
             return call.run();
         } finally {
@@ -269,7 +270,7 @@ public final class ReplicaSet implements ObjectExtension {
 
     // ---- state
 
-    /** Finds the hot standbys that do not have the state of the primary any more. */
+    /** Marks the hot standbys that may no longer have the state of the primary as behind. */
     void findStrays() {
         boolean allOfThem = durable().unsaved().hasDiverged();
         for (Replica each : all) {
@@ -296,12 +297,12 @@ public final class ReplicaSet implements ObjectExtension {
         return durable().unsaved().table().last()
                         + durable().journal().calls()
                         + durable().context().measures().changes()
-                > MANY;
+                > MAX_CHEAP_PARTS_AND_CALLS;
     }
 
-    /** Whether it is time to copy the state for standbys that are behind. */
-    boolean mayCopy() {
-        return votes || owedBytes <= 0;
+    /** Returns whether the calls since the last copy of the state have amortized it. A vote always gets its copy. */
+    boolean isCopyAffordable() {
+        return votes || unamortizedBytes <= 0;
     }
 
     /** Returns a copy of the state of a replica, and of values that may refer to that state. */
@@ -309,12 +310,12 @@ public final class ReplicaSet implements ObjectExtension {
         StateImage[] taken = new StateImage[1];
         replica.apart(() -> taken[0] =
                 StateImage.of(replica.self(), replica.place().context().types(), values));
-        owedBytes = taken[0].bytes();
+        unamortizedBytes = taken[0].bytes();
         return taken[0];
     }
 
-    StateImage birth() {
-        return Objects.requireNonNull(birth);
+    StateImage initialState() {
+        return Objects.requireNonNull(initialState);
     }
 
     ValueCopier copier() {

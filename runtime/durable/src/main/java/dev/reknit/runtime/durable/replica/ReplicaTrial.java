@@ -22,6 +22,7 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
         this.parts = parts;
     }
 
+    /** Executes an encoded call with the given time. Its arguments are watched, since they may become state. */
     @Override
     public Outcome make(byte[] call, long millis) {
         lastMillis = millis;
@@ -33,6 +34,7 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
         return outcome;
     }
 
+    /** Executes the call of another process. Only that process reports a rollback. */
     @Override
     public Outcome makeForAnother(byte[] call, long millis) {
         replica.forAnother(true);
@@ -58,6 +60,7 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
         return Arrays.equals(fingerprint(fingerprint), fingerprint);
     }
 
+    /** Hashes the changes so far. {@code model} is another member's fingerprint to be compared with, or null. */
     private byte[] fingerprint(byte @Nullable [] model) {
         return parts.fingerprints().take(Objects.requireNonNull(UndoLog.current()), lastMillis, model);
     }

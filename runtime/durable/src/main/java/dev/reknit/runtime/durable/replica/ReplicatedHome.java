@@ -39,10 +39,11 @@ public final class ReplicatedHome implements ObjectHome {
     public @Nullable Identity admit(NewObject object) {
         Identity identity = object.identity();
         if (!object.byContainer()) {
-            makeRoom(identity);
+            freeIdentity(identity);
         } else if (find(identity) != null) {
             return identity;
         }
+        // Recovers from the local store that this process used before it joined the cluster, if there is one.
         store.before(identity.member(), before -> recoverFrom(before, object));
         store.join(ReplicatedObject.construct(object.self(), object.type(), identity, store, environment));
         return null;
@@ -53,18 +54,19 @@ public final class ReplicatedHome implements ObjectHome {
         return (ReplicatedObject) store.replica(identity.member());
     }
 
-    /** Frees an identity for an instance of the application, if its holder is provisional, removed or unreachable. */
-    private void makeRoom(Identity identity) {
+    /** Frees an identity if its holder is removed, unreachable, or provisional: a container's, and still unused. */
+    private void freeIdentity(Identity identity) {
         Member member = identity.member();
         if (isHeld(identity)) {
             store.vacate(member);
+            // Runs the garbage collector, in case the holder is unreachable.
             boolean unused = identity.key() != null && Collector.hasTaken(() -> store.replica(member) == null);
         }
     }
 
     /**
-     * Returns whether an instance keeps holding an identity. This is a separate method, so that the garbage collector
-     * finds no reference to the instance on the stack.
+     * Returns whether an instance is in the way of a new one. Releases a provisional holder, and passes any other to a
+     * running {@code Checkpoints.get}. A separate method, so that no reference to the holder stays on the stack.
      */
     private boolean isHeld(Identity identity) {
         ReplicatedObject holder = find(identity);
@@ -87,9 +89,9 @@ public final class ReplicatedHome implements ObjectHome {
                 DurableStore.open(type.store() + " before", before, environment, OtherStores.NONE, Compactor::new);
         try {
             DurableObject durable = assembly.assemble(new NewObject(object.self(), type, object.identity()), local);
-            List<String> past = local.contents().resolver().begin(object.identity(), type.formerNames());
+            List<String> formerNames = local.contents().resolver().begin(object.identity(), type.formerNames());
             if (local.context().hasAnythingOf(object.identity())) {
-                durable.listen(past);
+                durable.listen(formerNames);
                 durable.recover(object.self());
                 durable.close();
                 durable.unsaved().table().keeper().retire();
@@ -172,11 +174,11 @@ public final class ReplicatedHome implements ObjectHome {
 
     @Override
     public boolean remove(DurableClass type, Identity identity) {
-        return store.remove(List.of(identity.member()), false);
+        return store.remove(List.of(identity.member()), /* erase= */ false);
     }
 
     @Override
     public void delete(List<Identity> identities) {
-        boolean unused = store.remove(identities.stream().map(Identity::member).toList(), true);
+        boolean unused = store.remove(identities.stream().map(Identity::member).toList(), /* erase= */ true);
     }
 }

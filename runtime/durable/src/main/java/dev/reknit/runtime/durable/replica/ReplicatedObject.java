@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
     /** These methods read the local copy without asking other members. */
-    private static final Set<String> LOCAL = Set.of("toString()", "hashCode()", "equals(Object)");
+    private static final Set<String> LOCAL_METHODS = Set.of("toString()", "hashCode()", "equals(Object)");
 
     private static final String REFUSED = "the object is replicated, and only journaled calls reach other members;"
             + " annotate the method with @Journaled";
@@ -64,15 +64,15 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private volatile ReplicaParts parts;
 
     /** Whether a journaled call is running. Guarded by the object's lock. */
-    private boolean making;
+    private boolean isExecuting;
 
     /** Whether the running call is that of another process. Guarded by the object's lock. */
     private boolean forAnother;
 
-    private @Nullable CheckpointGate trials;
+    private @Nullable CheckpointGate trialGate;
 
     /** The reason why the object rejects calls; null while it is in use. */
-    private volatile @Nullable String released;
+    private volatile @Nullable String whyClosed;
 
     /**
      * Whether a container has constructed the object, and the object is still unused. It may be a proxy for another
@@ -105,7 +105,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         this.type = type;
         this.member = identity.member();
         this.parts = new ReplicaParts(self, identity, types);
-        journal.close(CLOSED);
+        journal.close(CLOSED); // Calls go to the cluster; one that reaches this journal directly is rejected.
     }
 
     /**
@@ -203,26 +203,26 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     public boolean isClosed() {
-        return released != null;
+        return whyClosed != null;
     }
 
     /** Detaches the instance from its store, so that another can be constructed. */
     public void release() {
         lock.refuse(REFUSED); // Waits for readers, and detects a deadlock with a reader.
         store.leave(this);
-        ClosedParts.mark(self, parts.keeper());
+        ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
         close("was released; construct another object, which gets the current state");
     }
 
     /** Rejects all further calls. */
     void close(String why) {
-        released = identity + " " + why;
+        whyClosed = identity + " " + why;
         parts.keeper().retire();
     }
 
     private void beginUse(String method) {
         refuseWithinAnother(method);
-        StandIn.usesAnotherObject();
+        StandIn.usesAnotherObject(); // Disqualifies a stand-in that this thread may be constructing.
         if (provisional) {
             provisional = false;
         }
@@ -242,7 +242,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     private void checkInUse(String method) {
-        String why = released;
+        String why = whyClosed;
         if (why != null) {
             throw new IllegalStateException(method + " was not called: " + why);
         }
@@ -255,6 +255,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return calls;
     }
 
+    /** Before a local call takes the lock, waits until this replica has the newest state. */
     @Override
     public void entering(Site site) {
         checkInUse(site.toString());
@@ -263,7 +264,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
                     site + " of " + identity + " is called by a journaled call on another object, whose replay"
                             + " could see a different state. Read the value before that call, and pass it in");
         }
-        if (!LOCAL.contains(site.member())) {
+        if (!LOCAL_METHODS.contains(site.member())) {
             beginUse(site.toString());
             store.awaitNewest(this, site.toString());
         }
@@ -298,7 +299,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     @Override
     public void committed(UndoLog log, int from, boolean settled) {
-        if (making) {
+        if (isExecuting) {
             parts.committed(log, from);
         }
     }
@@ -320,7 +321,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
      */
     @Override
     public @Nullable Keeper keeper() {
-        return making ? parts.keeper() : null;
+        return isExecuting ? parts.keeper() : null;
     }
 
     @Override
@@ -333,6 +334,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return identity.key();
     }
 
+    /** Returns why the recovery of another object cannot construct this one from its key. */
     @Override
     public @Nullable String whyNotMade() {
         return "is replicated";
@@ -350,32 +352,34 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return type.formerNames();
     }
 
+    /** Executes an encoded call of the cluster's log. Changes are allowed only for its duration. */
     @Override
     public Outcome make(byte[] call, long millis) {
         return locked(() -> {
             lock.refuse(null);
-            making = true;
+            isExecuting = true;
             parts.fingerprints().changedOtherwise();
             try {
                 return calls.run(self, call, millis, parts::watch);
             } finally {
-                making = false;
+                isExecuting = false;
                 lock.refuse(REFUSED);
             }
         });
     }
 
+    /** Runs the calls of a task in one scope, which is rolled back unless the task returns true. */
     @Override
     public boolean tentatively(Predicate<ReplicatedStore.Trial> task) {
         return locked(() -> {
             long hash = journal.hash();
             parts.fingerprints().begin();
             lock.refuse(null);
-            making = true;
+            isExecuting = true;
             try {
                 return inScope(task);
             } finally {
-                making = false;
+                isExecuting = false;
                 lock.refuse(REFUSED);
                 journal.hash(hash);
             }
@@ -383,11 +387,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     private boolean inScope(Predicate<ReplicatedStore.Trial> task) {
-        if (trials == null) {
-            trials = type.methods().enclosingGate();
+        if (trialGate == null) {
+            trialGate = type.methods().enclosingGate();
         }
         ReplicaTrial trial = new ReplicaTrial(this, parts);
-        Scope scope = trials.open(self, null);
+        Scope scope = trialGate.open(self, null);
         boolean commits = false;
         try {
             commits = task.test(trial);
@@ -410,6 +414,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
+    /** Returns whether the state must be reloaded, after a write outside of calls or an incomplete rollback. */
     @Override
     public boolean isSpoiled() {
         return parts.isSpoiled();
@@ -441,6 +446,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
+    /** An object that was obtained by key starts again with a {@link #newState} if another member removes it. */
     @Override
     public boolean outlivesRemoval() {
         return factory != null;
@@ -457,10 +463,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     @Override
     public void removed() {
-        released = identity + " was removed; construct another object";
+        whyClosed = identity + " was removed; construct another object";
         parts.keeper().endFinalState();
     }
 
+    /** Returns whether a checkpoint is due, given the number of unsaved calls and the age of the oldest. */
     @Override
     public boolean isDue(long made, long nanos) {
         return (type.every() > 0 && made >= type.every())
@@ -483,7 +490,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             image.check(types);
             GraphDecoding decoding = new GraphDecoding(types);
             image.records().forEach(decoding::record);
-            ClosedParts.mark(self, parts.keeper());
+            ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
             lock.refuse(null); // Methods with @AfterRecovery may write.
             try {
                 decoding.fill(self, image.root());

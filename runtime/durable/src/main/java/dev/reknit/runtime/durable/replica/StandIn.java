@@ -41,10 +41,11 @@ public final class StandIn {
             return false;
         }
         current.replica = ReplicatedObject.construct(self, type, current.identity, current.store, current.environment);
-        current.replica.removed(); // The factory must not reach the cluster through this instance.
+        current.replica.removed(); // Rejects calls, so that the factory cannot reach the cluster through it.
         return true;
     }
 
+    /** Notes that this thread's stand-in, if there is one, has constructed or called another durable object. */
     static void usesAnotherObject() {
         StandIn current = CURRENT.get();
         if (current != null) {

@@ -41,9 +41,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class LiveRestore {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long LOOK_MILLIS = 50;
+    private static final long LOCK_WAIT_MILLIS = 50;
 
-    private final DurableObject first;
+    private final DurableObject target;
     private final DurableStore store;
     private final Moment moment;
     private final Map<Identity, Alive> known = new LinkedHashMap<>();
@@ -51,13 +51,13 @@ public final class LiveRestore {
     /** Holds strong references to an object, so that it is not garbage collected during the restore. */
     private record Alive(DurableObject durable, Object front) {}
 
-    public LiveRestore(DurableObject first, Moment moment) {
-        this.first = first;
-        this.store = first.store();
+    public LiveRestore(DurableObject target, Moment moment) {
+        this.target = target;
+        this.store = target.store();
         this.moment = moment;
         known.put(
-                first.identity(),
-                new Alive(first, Objects.requireNonNull(first.context().front())));
+                target.identity(),
+                new Alive(target, Objects.requireNonNull(target.context().front())));
     }
 
     public RestorePoints.Restored run() {
@@ -68,7 +68,7 @@ public final class LiveRestore {
                     if (each.context().state() != ObjectState.READY
                             || store.storage().failure() != null) {
                         throw Timeline.refused(
-                                first,
+                                target,
                                 each + " is not being saved: it was released or not recovered, or its store has"
                                         + " failed or is closed");
                     }
@@ -93,17 +93,17 @@ public final class LiveRestore {
                 new ArrayList<>(known.values().stream().map(Alive::durable).toList());
         for (long begun = System.nanoTime(); System.nanoTime() - begun < TIMEOUT_NANOS; ) {
             int taken = 0;
-            while (taken < order.size() && tryLock(order.get(taken), taken == 0 ? LOOK_MILLIS : 0)) {
+            while (taken < order.size() && tryLock(order.get(taken), taken == 0 ? LOCK_WAIT_MILLIS : 0)) {
                 taken++;
             }
             if (taken == order.size()) {
                 return order;
             }
             order.subList(0, taken).forEach(each -> each.lock().unlock());
-            Collections.rotate(order, -taken);
+            Collections.rotate(order, -taken); // Wait for the busy object first next time.
         }
         throw Timeline.refused(
-                first,
+                target,
                 "calls have kept " + order.get(0) + " busy for " + Nanos.text(TIMEOUT_NANOS)
                         + ". Try again when they have finished");
     }
@@ -117,7 +117,7 @@ public final class LiveRestore {
             Thread.currentThread().interrupt();
             return false;
         }
-        if (durable.context().isSettled()) {
+        if (durable.context().isSettled()) { // No enclosing call on another object can still roll it back.
             return true;
         }
         durable.lock().unlock();
@@ -125,9 +125,9 @@ public final class LiveRestore {
         return false;
     }
 
-    /** Finds the earlier states in the store, or else in its backups. */
+    /** Finds the earlier states in the store, or else in its backups. Adds new partners to {@link #known}. */
     private List<PastState> find() {
-        Identity identity = first.identity();
+        Identity identity = target.identity();
         Timeline own =
                 new Timeline(List.of(store.storage()), moment, Set.of(), 0, identity).includingPartnersOf(identity);
         BackupSchedule schedule = BackupExtension.scheduleOf(store.context());
@@ -154,24 +154,26 @@ public final class LiveRestore {
 
     private boolean hasAll(Timeline own) {
         try {
-            return own.withPartners(first.identity()).stream().allMatch(this::isThere);
+            return own.withPartners(target.identity()).stream().allMatch(this::isRestorable);
         } catch (StoreException refused) {
             return false; // The backups may know the partners; if not, the exception is thrown again.
         }
     }
 
-    private boolean isThere(Recipe recipe) {
-        boolean isPoint = !moment.isTime() && recipe.object().identity().equals(first.identity());
+    /** Returns whether all checkpoints and records that make up an earlier state (its recipe) are available. */
+    private boolean isRestorable(Recipe recipe) {
+        boolean needsExactPosition =
+                !moment.isTime() && recipe.object().identity().equals(target.identity());
         return recipe.hasCheckpoint()
                 && recipe.isKnown()
                 && recipe.isCertain()
-                && (!isPoint || recipe.position() == moment.position());
+                && (!needsExactPosition || recipe.position() == moment.position());
     }
 
     private List<PastState> load(Timeline timeline, List<Recipe> recipes) {
-        if (!isThere(recipes.get(0))) {
+        if (!isRestorable(recipes.get(0))) {
             throw Timeline.refused(
-                    first,
+                    target,
                     "it has no checkpoint for " + moment.time()
                             + ". RestorePoints.of lists its restore points; retain more with @Checkpointed(keep)"
                             + " or backup.every");
@@ -179,9 +181,9 @@ public final class LiveRestore {
         List<Identity> absent = new ArrayList<>();
         for (Recipe each : recipes) {
             Identity identity = each.object().identity();
-            if (!isThere(each)) {
+            if (!isRestorable(each)) {
                 throw Timeline.refused(
-                        first,
+                        target,
                         "its partner " + identity + " has no checkpoint before their transaction at position "
                                 + (each.last() + 1)
                                 + ". Choose a later moment, or stop the application and use reknit restore");
@@ -196,7 +198,7 @@ public final class LiveRestore {
         }
         if (!absent.isEmpty()) {
             throw Timeline.refused(
-                    first,
+                    target,
                     "its transaction partners must be restored with it. Construct them first, and keep them: "
                             + StoreRestore.some(absent));
         }
@@ -211,7 +213,7 @@ public final class LiveRestore {
                         Objects.requireNonNull(known.get(each)).durable()))
                 .toList();
         objects.forEach(RestoredObject::savePresent);
-        RestorePoint undo = new RestorePoint(Instant.now(), first.log().last());
+        RestorePoint undo = new RestorePoint(Instant.now(), target.log().last());
         long position;
         try {
             for (int i = 0; i < states.size(); i++) {
@@ -223,7 +225,7 @@ public final class LiveRestore {
             store.index().unit(position, unit);
         } catch (RuntimeException | Error failure) {
             objects.forEach(each -> each.rollBack(failure));
-            throw new StoreException(first + " was not restored: " + failure.getMessage(), failure);
+            throw new StoreException(target + " was not restored: " + failure.getMessage(), failure);
         }
         objects.forEach(RestoredObject::keep);
         store.storage().awaitDurable(position);

@@ -29,7 +29,7 @@ final class RestoredObject implements ReplayListener {
     private final DurableObject durable;
     private final Object self;
     private final UnsavedState unsaved;
-    private final List<Runnable> outboxes = new ArrayList<>();
+    private final List<Runnable> outboxRefills = new ArrayList<>();
     private @Nullable EncodedCheckpoint present;
     private @Nullable EncodedCheckpoint past;
     private long position;
@@ -42,30 +42,30 @@ final class RestoredObject implements ReplayListener {
 
     /** Writes the whole current state to the journal, so that the restore can be undone. */
     void savePresent() {
-        EncodedCheckpoint taken = takeAll();
+        EncodedCheckpoint encoded = encodeWholeState();
         try {
-            position = CheckpointAppender.append(durable.context(), taken, false);
+            position = CheckpointAppender.append(durable.context(), encoded, /* ofUnit= */ false);
         } catch (Throwable failure) {
-            unsaved.recordFailed(taken);
+            unsaved.recordFailed(encoded);
             throw failure;
         }
-        durable.calls().appended(taken, position);
-        present = taken;
+        durable.calls().appended(encoded, position);
+        present = encoded;
         OutboxFields.of(durable.type())
-                .forEach(self, (outbox, field) -> outbox.queues().forEach(this::spare));
+                .forEach(self, (outbox, field) -> outbox.queues().forEach(this::preserveMessages));
     }
 
-    private EncodedCheckpoint takeAll() {
-        unsaved.pending().replaced();
+    private EncodedCheckpoint encodeWholeState() {
+        unsaved.pending().replaced(); // Every part counts as changed.
         return durable.calls().encode();
     }
 
     /**
      * Preserves the current messages of an outbox: delivered ones are not sent again, and pending ones are not lost.
      */
-    private <T> void spare(Queue<T> messages) {
+    private <T> void preserveMessages(Queue<T> messages) {
         List<T> now = List.copyOf(messages);
-        outboxes.add(() -> {
+        outboxRefills.add(() -> {
             messages.clear();
             messages.addAll(now);
         });
@@ -83,8 +83,8 @@ final class RestoredObject implements ReplayListener {
             decoding.fill(self, header.root());
             durable.journal()
                     .replay(self, state::calls, header.hash(), durable.context().types(), decoding::find, this);
-            outboxes.forEach(Runnable::run);
-            settle();
+            outboxRefills.forEach(Runnable::run);
+            runAfterRecovery();
         }
     }
 
@@ -92,7 +92,7 @@ final class RestoredObject implements ReplayListener {
      * Runs the {@code @AfterRecovery} methods. As in a recovery, journaled calls are rejected: their records would
      * precede the state that they ran on.
      */
-    private void settle() {
+    private void runAfterRecovery() {
         durable.journal().close("it is being restored");
         try {
             Settling.recovered(self);
@@ -103,12 +103,13 @@ final class RestoredObject implements ReplayListener {
 
     /** Writes the restored state, which takes effect once its transaction is in the journal. */
     UnitRecord.Part prepare() {
-        EncodedCheckpoint taken = takeAll();
-        past = taken;
-        position = CheckpointAppender.append(durable.context(), taken, true);
+        EncodedCheckpoint encoded = encodeWholeState();
+        past = encoded;
+        position = CheckpointAppender.append(durable.context(), encoded, /* ofUnit= */ true);
         return new UnitRecord.Part(durable.log().number(), position);
     }
 
+    /** Completes the restore, once its transaction is in the journal. */
     void keep() {
         durable.calls().appended(Objects.requireNonNull(past), position);
         durable.checkpointer().changedByUnit();
@@ -123,12 +124,12 @@ final class RestoredObject implements ReplayListener {
             if (past != null) {
                 unsaved.recordFailed(past);
             }
-            EncodedCheckpoint taken = Objects.requireNonNull(present);
+            EncodedCheckpoint encoded = Objects.requireNonNull(present);
             GraphDecoding decoding = new GraphDecoding(durable.context().types());
-            taken.records().forEach(decoding::record);
-            decoding.fill(self, taken.root());
-            settle();
-            unsaved.pending().replaced();
+            encoded.records().forEach(decoding::record);
+            decoding.fill(self, encoded.root());
+            runAfterRecovery();
+            unsaved.pending().replaced(); // Every part counts as changed.
         } catch (RuntimeException | Error also) {
             why.addSuppressed(also);
             durable.context()
@@ -159,6 +160,7 @@ final class RestoredObject implements ReplayListener {
         Recovery.reportUncompared(durable.context(), at, method);
     }
 
+    /** Unlike a recovery, a restore skips no call that fails in the replay. */
     @Override
     public boolean isGivenUp(long at) {
         return false;

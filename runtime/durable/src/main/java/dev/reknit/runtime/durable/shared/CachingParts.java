@@ -33,6 +33,7 @@ final class CachingParts implements Consumer<Object> {
         }
     }
 
+    /** Returns the list that already observes the object's journal records, or else builds and registers one. */
     static CachingParts of(UnsavedState state, Object root) {
         ForeignChanges records = state.foreign(UnsavedFields.INDEPENDENT);
         CachingParts parts = records.observer() instanceof CachingParts known ? known : new CachingParts(state, root);
@@ -61,20 +62,21 @@ final class CachingParts implements Consumer<Object> {
             }
         }
 
+        // No record has the new parts yet. Find them by following references from the parts that were written.
         UndoLog log = UndoLog.current();
-        Deque<Object> ahead = new ArrayDeque<>(table.isSaved(root) ? List.of() : List.of(root));
+        Deque<Object> toVisit = new ArrayDeque<>(table.isSaved(root) ? List.of() : List.of(root));
         if (log != null) {
-            WrittenObjects.since(log, 0).stream().filter(table::isSaved).forEach(ahead::add);
+            WrittenObjects.since(log, 0).stream().filter(table::isSaved).forEach(toVisit::add);
         }
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
+        for (Object next = toVisit.poll(); next != null; next = toVisit.poll()) {
             if (seen.add(next)) {
                 if (isCaching(next)) {
                     action.accept(next);
                 }
                 table.trial().forEachHeld(next, held -> {
                     if (!table.isSaved(held) && !InstanceLock.isDurable(held)) {
-                        ahead.add(held);
+                        toVisit.add(held);
                     }
                 });
             }

@@ -57,7 +57,7 @@ final class CommittedReads {
 
     private record Snapshot(Object object, Image image) {}
 
-    /** A version, with the condition of the copy before the version was read. */
+    /** A version from the database, with the copy's stored bytes and count of lookups from before it was read. */
     private record Seen(Version version, Image known, long requests) {}
 
     CommittedReads(VersionedStore store, Subject subject, MovableObject owner, Object self, ObjectCopy copy) {
@@ -82,10 +82,10 @@ final class CommittedReads {
         Seen seen = null;
         int repeats = 0;
         while (!copy.hasEnded()) {
-            seen = seen == null ? see() : seen;
+            seen = seen == null ? readVersion() : seen;
             long changes = copy.changes();
             if (!ObjectCopy.isOpen(changes) && seen.version.isIn(copy.image()) && repeats <= MAX_REPEATS) {
-                copy.confirmed(seen.requests);
+                copy.confirmed(seen.requests); // The copy was current after these lookups by key.
                 try {
                     Object result = runLive(getter);
                     if (isUnchanged(changes)) {
@@ -101,7 +101,7 @@ final class CommittedReads {
                 Object second = snapshot(seen.version);
                 Object result = run(getter, second);
                 return ResultKinds.isValue(result, second) ? result : readPart(getter, seen);
-            } else if (update(seen)) {
+            } else if (updateOrUnlock(seen)) {
                 lock.unlock();
             } else {
                 seen = null;
@@ -127,10 +127,10 @@ final class CommittedReads {
                     }
                 }
             } else if (tryLock(lock, WAIT_NANOS)) {
-                if (update(seen)) {
+                if (updateOrUnlock(seen)) {
                     lock.unlock();
                 } else {
-                    seen = see();
+                    seen = readVersion();
                 }
             } else if (System.nanoTime() - began > store.timeoutNanos() + READER_WAIT_NANOS) {
                 throw tooLong();
@@ -140,8 +140,9 @@ final class CommittedReads {
     }
 
     /**
-     * A call that may change the object has its row, and so the newest state. A read-only call may have an older one,
-     * and may be waiting for this thread.
+     * Returns whether a getter should stop waiting for the copy to reach a version. A running call that may write has
+     * locked the row, so its state is the newest. A read-only call may keep an older state, but may also be waiting for
+     * this thread, so the wait for it is limited.
      */
     private boolean isAsCurrentAsPossible(Version version, long waitingSince) {
         long changes = copy.changes();
@@ -175,12 +176,12 @@ final class CommittedReads {
     }
 
     private static @Nullable Object run(Getter getter, Object object) throws Throwable {
-        Object around = READING.get();
+        Object enclosing = READING.get();
         READING.set(object);
         try {
             return getter.get(object);
         } finally {
-            READING.set(around);
+            READING.set(enclosing);
         }
     }
 
@@ -191,16 +192,16 @@ final class CommittedReads {
      */
     void enter(Runnable takeLock) {
         while (!copy.hasEnded()) {
-            Seen seen = see();
+            Seen seen = readVersion();
             takeLock.run();
-            if (update(seen)) {
+            if (updateOrUnlock(seen)) {
                 return;
             }
         }
         takeLock.run();
     }
 
-    private Seen see() {
+    private Seen readVersion() {
         long requests = copy.requests();
         Image known = copy.image();
         return new Seen(store.read(subject, known, SharedCall.running(store)), known, requests);
@@ -210,7 +211,7 @@ final class CommittedReads {
      * Brings the object to a version, or a later one. The caller holds the lock. Unless this method returns true, it
      * has released the lock, and the version must be read again.
      */
-    private boolean update(Seen seen) {
+    private boolean updateOrUnlock(Seen seen) {
         boolean isReplaced = copy.image() != seen.known;
         boolean isCurrent = false;
         try {
@@ -222,9 +223,10 @@ final class CommittedReads {
             }
         }
         if (isCurrent) {
-            copy.confirmed(seen.requests);
+            copy.confirmed(seen.requests); // The copy was current after these lookups by key.
         } else if (!isReplaced) {
-            owner.locked(() -> true); // Files that do not fit into memory must not change while they are read.
+            // Update under the row lock: files that do not fit into memory must not change while they are read.
+            owner.locked(() -> true);
         }
         return isCurrent;
     }
@@ -235,7 +237,7 @@ final class CommittedReads {
             return true;
         }
         // A call may need the monitor, which a synchronized getter holds.
-        boolean isFutile = known(version) != null || Thread.holdsLock(self);
+        boolean isFutile = cachedSnapshot(version) != null || Thread.holdsLock(self);
         long began = System.nanoTime();
         while (!isFutile || copy.isUpdating()) {
             if (tryLock(lock, WAIT_NANOS)) {
@@ -256,7 +258,7 @@ final class CommittedReads {
             throw tooLong();
         }
         try {
-            Object known = known(version);
+            Object known = cachedSnapshot(version);
             if (known != null) {
                 return known;
             }
@@ -270,7 +272,7 @@ final class CommittedReads {
         }
     }
 
-    private @Nullable Object known(Version version) {
+    private @Nullable Object cachedSnapshot(Version version) {
         SoftReference<Snapshot> reference = snapshot;
         Snapshot last = reference == null ? null : reference.get();
         return last != null && version.isIn(last.image) ? last.object : null;

@@ -217,6 +217,7 @@ final class ConstructedState {
         }
     }
 
+    /** Returns whether a class has {@code @AfterRecovery} methods, which may rebuild its caches. */
     private static boolean isRebuilt(Class<?> type) {
         return Settling.of(type).hasCallbacks();
     }
@@ -224,17 +225,17 @@ final class ConstructedState {
     /** Returns the object, and the parts that a reload fills in place: those that it reaches through final fields. */
     Set<Object> keptParts() {
         Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> ahead = new ArrayDeque<>();
-        for (Object next = self; next != null; next = ahead.poll()) {
+        Deque<Object> toVisit = new ArrayDeque<>();
+        for (Object next = self; next != null; next = toVisit.poll()) {
             if (!isOwn(next, self) || !kept.add(next)) {
                 continue;
             }
             if (Serializers.of(next) instanceof Views view) {
-                ahead.add(view.shown(next));
+                toVisit.add(view.shown(next));
             } else if (ResultKinds.isImmutableHolder(next)) {
-                ResultKinds.contents(next, ahead::add);
+                ResultKinds.contents(next, toVisit::add);
             } else {
-                UnsavedFields.of(next.getClass()).forEachInFinalField(next, ahead::add);
+                UnsavedFields.of(next.getClass()).forEachInFinalField(next, toVisit::add);
             }
         }
         return kept;
@@ -243,12 +244,12 @@ final class ConstructedState {
     private static Set<Object> allParts(Object root) {
         Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
         TrialEncoding encoding = new TrialEncoding(ObjectTable.lookingOn());
-        Deque<Object> ahead = new ArrayDeque<>();
-        for (Object next = root; next != null; next = ahead.poll()) {
+        Deque<Object> toVisit = new ArrayDeque<>();
+        for (Object next = root; next != null; next = toVisit.poll()) {
             if (isOwn(next, root) && parts.add(next)) {
-                encoding.forEachHeld(next, ahead::add);
+                encoding.forEachHeld(next, toVisit::add);
                 // The encoding of a new object stops at a lock or bean, which only a durable one may have.
-                UnsavedFields.of(next.getClass()).forEachInFinalField(next, ahead::add);
+                UnsavedFields.of(next.getClass()).forEachInFinalField(next, toVisit::add);
             }
         }
         return parts;

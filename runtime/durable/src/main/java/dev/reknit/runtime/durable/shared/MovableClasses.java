@@ -17,7 +17,7 @@ final class MovableClasses {
         @Override
         protected Boolean computeValue(Class<?> type) {
             for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
-                ReadGate.switchOn(each);
+                ReadGate.switchOn(each); // Enables the interception of its getters.
                 Method method = hasMutableState(each) ? ReadGate.unguardedMethod(each) : null;
                 if (method != null) {
                     throw new IllegalArgumentException(
@@ -38,7 +38,7 @@ final class MovableClasses {
      * @throws IllegalArgumentException if the class has a method that cannot be guarded
      */
     static void guard(Class<?> type) {
-        GUARDED.get(type);
+        GUARDED.get(type); // Runs computeValue, unless it has already succeeded for this class.
     }
 
     private static boolean hasMutableState(Class<?> type) {

@@ -53,7 +53,7 @@ final class ObjectCopy {
     private final Object self;
     private final ObjectExtension extension;
     private final ConstructedState constructed;
-    private final AtomicLong requests = new AtomicLong();
+    private final AtomicLong requests = new AtomicLong(); // Counts the lookups by Checkpoints.get.
 
     /** The value that {@link #requests} had before the latest SQL statement that found the state up to date. */
     private final AtomicLong confirmedRequests = new AtomicLong();
@@ -66,7 +66,7 @@ final class ObjectCopy {
     /** Whether a method has returned a collection of the state since the last update. */
     private volatile boolean hasExposedCollection;
 
-    /** The last result of the running call that has a collection which its commit may add to the state. */
+    /** The running call's last result that contains a collection. The commit may make that collection a part. */
     private @Nullable Object unsavedResult;
 
     /** Whether the running call has rolled back changes, which a cache may still reflect. */
@@ -157,13 +157,14 @@ final class ObjectCopy {
         beginChanges();
         if (hasExposedCollection) {
             hasExposedCollection = false;
+            // A caller may be iterating over any collection numbered so far, so the update must change copies.
             returned.upTo(durable.unsaved().table().last());
         }
         try (Environment.Binding here = home.environment().bind()) {
             UndoLog.apart(() -> {
                 readsWholeJournal = !catchUp(version);
                 if (readsWholeJournal) {
-                    replace(version.open());
+                    reload(version.open());
                     readsWholeJournal = !noteNewestFile();
                 }
             });
@@ -179,7 +180,7 @@ final class ObjectCopy {
         if (image.isDiscarded()
                 || !durable.context().isReady()
                 || durable.log().last() == 0
-                || !foreign().canApply()) {
+                || !foreignChanges().canApply()) {
             return false;
         }
         boolean isIntact = false;
@@ -193,9 +194,9 @@ final class ObjectCopy {
             if (!version.hasDeclarations(declarations())) {
                 return false;
             }
-            foreign().finish(returned);
+            foreignChanges().finish(returned);
             constructed.resetUnsavedFields();
-            extension.recovered(true);
+            extension.recovered(/* foundAny= */ true);
             isIntact = true;
         } catch (RuntimeException declined) {
             // Recovery reads the same records, and reports the failure if they are at fault.
@@ -215,20 +216,21 @@ final class ObjectCopy {
         if (record instanceof JournalRecord.Commit redo
                 && redo.commit().sections().size() == 1
                 && redo.commit().sections().get(0).object() == number) {
-            foreign().apply(record.position(), redo.commit().sections().get(0), returned);
+            foreignChanges().apply(record.position(), redo.commit().sections().get(0), returned);
         } else if (!(record instanceof JournalRecord.Declared declared && declared.object() == number)) {
             throw new StateReadException("Only a recovery can read the record at position " + record.position());
         }
         durable.store().index().read(record);
     }
 
-    private ForeignChanges foreign() {
+    /** Returns what applies the records of other processes, and creates it on first use. */
+    private ForeignChanges foreignChanges() {
         return durable.unsaved().foreign(INDEPENDENT);
     }
 
     /** Notes that the database has committed all writes of this process. */
     void committed() {
-        foreign().committed();
+        foreignChanges().committed();
     }
 
     /**
@@ -259,16 +261,16 @@ final class ObjectCopy {
 
     /** Returns a hash of the field types of the state's classes. */
     int declarations() {
-        return foreign().declarations();
+        return foreignChanges().declarations();
     }
 
-    private void replace(Image next) {
+    private void reload(Image next) {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
-        leave(former, next);
+        closeFormer(former, next);
         DurableObject successor = home.assemble(new NewObject(self, former.type(), former.identity()), store);
         try {
-            List<String> past = store.contents()
+            List<String> formerNames = store.contents()
                     .resolver()
                     .begin(former.identity(), former.type().formerNames());
             boolean isSaved = isSaved(successor);
@@ -279,20 +281,20 @@ final class ObjectCopy {
             }
 
             if (next.follows(image)) {
-                reloaded = new Former(foreign(), foreign().takeParts(constructed.keptParts(), returned));
+                reloaded = new Former(foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returned));
             }
             successor.context().extend(extension);
             successor.origin().succeed(former.origin());
             store.claims().claim(successor);
             durable = successor;
             pristine = false;
-            successor.listen(past);
+            successor.listen(formerNames);
             ClosedParts.mark(self, former.unsaved().table().keeper());
             former.unsaved().table().keeper().retireAndRefill(() -> {
                 constructed.restore();
                 if (initial != null) {
                     initial.fill(self);
-                    Settling.recovered(self);
+                    Settling.recovered(self); // Runs the @AfterRecovery methods.
                 }
                 successor.recover(self);
             });
@@ -308,11 +310,11 @@ final class ObjectCopy {
         }
     }
 
-    /** As {@link ObjectExtension#recovering}. */
+    /** Lets a reload reuse the live parts, provided that the stored state still gives them the same numbers. */
     void recovering(GraphDecoding state, long base, long position) {
-        foreign().recovering(state.stored(), base, position);
+        foreignChanges().recovering(state.stored(), base, position);
         Former former = reloaded;
-        if (former != null && foreign().continuesNumbersOf(former.numbering)) {
+        if (former != null && foreignChanges().continuesNumbersOf(former.numbering)) {
             state.share(former.parts);
         } else {
             state.share(null);
@@ -320,12 +322,12 @@ final class ObjectCopy {
         }
     }
 
-    private void leave(DurableObject former, Image next) {
+    private void closeFormer(DurableObject former, Image next) {
         boolean isIntact = !image.isDiscarded();
         boolean hasUnlogged = former.unsaved().pending().hasUnlogged();
         pristine &= !former.checkpointer().isUsed() && !hasUnlogged && isIntact;
         wasSaved |= isIntact && isSaved(former);
-        boolean losesChanges = isIntact && wasSaved && hasUnlogged && findChanges(false);
+        boolean losesChanges = isIntact && wasSaved && hasUnlogged && findChanges(/* isThorough= */ false);
         loading = next;
         image.discard();
         former.end("another process has changed it, so it was reloaded. Change it only through its methods");
@@ -410,7 +412,7 @@ final class ObjectCopy {
 
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
-        ForeignChanges unused = foreign(); // It has to see the first record of a new object.
+        ForeignChanges unused = foreignChanges(); // It has to see the first record of a new object.
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
         if (!isUpdating()) {
             newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
@@ -420,13 +422,13 @@ final class ObjectCopy {
     /**
      * Searches for changes that the journal lacks.
      *
-     * @param isThorough whether to run the audits that precede the release of an object
+     * @param isThorough whether to run the additional comparisons that precede the release of an object
      */
     boolean findChanges(boolean isThorough) {
         UnsavedState unsaved = durable.unsaved();
         return durable.context().isReady()
                 && unsaved.watchList()
-                        .suspend(() -> unsaved.findChanges(isThorough, true)
+                        .suspend(() -> unsaved.findChanges(isThorough, /* logsFirst= */ true)
                                 && unsaved.pending().mayHaveNewParts());
     }
 
@@ -523,7 +525,7 @@ final class ObjectCopy {
 
     // ---- the end
 
-    /** As {@link ObjectOrigin#givesWay}. */
+    /** Closes the object in favour of another, if a container or a recovery constructed it and it is unused. */
     boolean givesWay(DurableObject to) {
         if (durable.lock().tryLock()) {
             try {

@@ -62,6 +62,7 @@ final class ResultKinds {
         return !anyWithin(result, ResultKinds::isImmutableHolder, each -> each == instance || !isSimpleValue(each));
     }
 
+    /** Returns true for a durable object, and for an immutable one that is compared or stored by value. */
     private static boolean isSimpleValue(Object object) {
         return InstanceLock.isDurable(object)
                 || (CopyRules.isStable(object) && (HAS_EQUALS.get(object.getClass()) || Serializers.isInline(object)));
@@ -79,10 +80,11 @@ final class ResultKinds {
             }
             Serializer serializer = Serializers.of(each);
             if (serializer instanceof Views view) {
-                return exposesCollection(view.shown(each), isPart);
+                return exposesCollection(view.shown(each), isPart); // Tests the collection behind the view.
             }
             boolean hasOwnElements =
                     serializer instanceof ElementsSerializer || serializer instanceof EntriesSerializer;
+            // Any other mutable collection may be a view of the state.
             return hasOwnElements ? isPart.test(each) : !isImmutableHolder(each);
         });
     }
@@ -126,14 +128,14 @@ final class ResultKinds {
             return result != null && test.test(result);
         }
         Set<Object> opened = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> ahead = new ArrayDeque<>();
-        for (Object next = result; next != null; next = ahead.poll()) {
+        Deque<Object> toVisit = new ArrayDeque<>();
+        for (Object next = result; next != null; next = toVisit.poll()) {
             if (!isHolder.test(next)) {
                 if (test.test(next)) {
                     return true;
                 }
             } else if (opened.add(next)) {
-                contents(next, ahead::add);
+                contents(next, toVisit::add);
             }
         }
         return false;

@@ -22,9 +22,12 @@ import org.jspecify.annotations.Nullable;
  * The shared objects of one outermost call, with a transaction for each of their stores. Each object keeps its row lock
  * and its Java lock until the outermost call is complete, because an enclosing call may still roll back the object's
  * changes. Used by one thread.
+ *
+ * <p>A call first writes to each object's {@link Image}, a copy of its files in memory, which the transaction then
+ * sends to the database. Discarding an image makes the next call reload its object.
  */
 final class SharedCall implements Residence.Completion {
-    /** The number of calls that this thread has open. A factory or a save of a referenced object adds one. */
+    /** The number of instances open on this thread. Running a factory, or saving a referenced object, nests one. */
     private static final ThreadLocal<int[]> OPEN = ThreadLocal.withInitial(() -> new int[1]);
 
     private final @Nullable AtomicUnit unit;
@@ -78,7 +81,7 @@ final class SharedCall implements Residence.Completion {
         return known;
     }
 
-    /** Rejects a change to a part that an update has replaced, since no record would have it. */
+    /** Rejects a change to a part that another process has removed or replaced, since it would not be saved. */
     @Override
     public void beforeCommit(UndoLog log, int from) {
         if (!hasUpdatedObject) {
@@ -187,6 +190,7 @@ final class SharedCall implements Residence.Completion {
             }
         }
 
+        /** Gives the transaction the rest of an object's row: its removal, its waiting outboxes and its field types. */
         private void describe(Locked locked) {
             SharedObject object = locked.object;
             boolean isRemoved = object.isRemovedByThisThread();
@@ -232,6 +236,7 @@ final class SharedCall implements Residence.Completion {
             try {
                 reserved.forEach(SharedObject::endReservation);
                 for (Locked each : objects) {
+                    // Without a commit, discard the image if the call has left any trace in it or in the object.
                     if (!isCommitted
                             && (isSent
                                     || each.image.writes() != each.writes

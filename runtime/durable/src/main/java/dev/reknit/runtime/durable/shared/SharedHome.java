@@ -84,7 +84,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     private final SharedStore store;
     private final Environment environment;
     private final StoreContext.Monitoring monitoring;
-    private final Map<Identity, Held> held = new ConcurrentHashMap<>();
+    private final Map<Identity, Held> ownedObjects = new ConcurrentHashMap<>();
 
     /** Held while an object is acquired or released, and taken after the object's own lock. */
     private final Cache<Identity, ReentrantLock> locks =
@@ -148,6 +148,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         environment.shown(SharedHome.class);
     }
 
+    /** Recovers a new object as a copy or as an owned object. Returns a conflicting identity, or null on success. */
     @Override
     public @Nullable Identity admit(NewObject object) {
         Identity identity = object.identity();
@@ -157,7 +158,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         releaseIfUnused(identity);
         return object.replicas() == null
                         && Activation.isMovable(identity)
-                        && !held.containsKey(identity)
+                        && !ownedObjects.containsKey(identity)
                         && store instanceof VersionedStore versioned
                 ? admitCopy(object, versioned)
                 : admitOwned(object);
@@ -196,7 +197,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 object,
                 durable -> locked(identity, () -> {
                             checkOpen(identity);
-                            if (!admits(durable) || held.containsKey(identity)) {
+                            if (!admits(durable) || ownedObjects.containsKey(identity)) {
                                 return Optional.of(identity);
                             }
                             own.claims().claim(durable);
@@ -206,19 +207,20 @@ public final class SharedHome extends StoreHome implements Viewed {
                         .orElse(null));
     }
 
+    /** Warns once about a transient field that may hold a stale cache. */
     void reportNotReset(String field) {
         if (monitoring.subjects().add(List.of(StoreCode.SHARED_FIELD_NOT_RESET, field))) {
             environment.publish(StoreCode.SHARED_FIELD_NOT_RESET.at(store, field));
         }
     }
 
-    /** Opens the store of an image. Its checkpoints are written by the thread that has locked the row. */
+    /** Opens the store of an image: one object's files in memory. The holder of the row lock writes checkpoints. */
     DurableStore open(DurableClass type, Identity identity, Image image) {
         checkOpen(identity);
         String own = name + "/" + identity;
         Store named = Stores.of(environment).movable(own, image.store());
-        StoreContext context =
-                new StoreContext(own, named, environment, new CheckpointWriter(Runnable::run), monitoring, true);
+        StoreContext context = new StoreContext(
+                own, named, environment, new CheckpointWriter(Runnable::run), monitoring, /* ofOneObject= */ true);
         DurableStore opened = DurableStore.openForOneObject(context, others);
         opened.resolveInDoubtInMemory(type.type().getClassLoader());
         return opened;
@@ -260,7 +262,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             environment.publish(StoreCode.SHARED_OBJECT_OWNED.at(store, identity));
         }
         DurableStore own = locked(identity, () -> {
-            Held known = held.get(identity);
+            Held known = ownedObjects.get(identity);
             return (known != null ? known : acquire(object.type(), identity)).store.enter();
         });
         try {
@@ -274,7 +276,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             return own.admit(owned, object, durable -> {
                 Identity other =
                         locked(identity, () -> admits(durable)) ? own.claims().claim(durable) : identity;
-                Held current = held.get(identity);
+                Held current = ownedObjects.get(identity);
                 if (other == null && current != null) {
                     current.cleanups.add(COLLECTED.register(object.self(), releaseTask(identity)));
                 }
@@ -292,7 +294,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 identity.member(),
                 new Request(
                         type.formerNames(),
-                        false,
+                        /* movable= */ false,
                         !OutboxFields.of(type).isEmpty(),
                         releaseTask(identity),
                         () -> checkOpen(identity)));
@@ -302,14 +304,15 @@ public final class SharedHome extends StoreHome implements Viewed {
         try {
             Store named = stores.add(name, own, ownership.store(), loader);
             CheckpointWriter writer = new CheckpointWriter(new SerialExecutor(CHECKPOINTS));
-            StoreContext context = new StoreContext(own, named, environment, writer, monitoring, true);
+            StoreContext context =
+                    new StoreContext(own, named, environment, writer, monitoring, /* ofOneObject= */ true);
             Held acquired = new Held(DurableStore.openForOneObject(context, others), ownership, type);
             acquired.store.resolveInDoubt(loader);
-            held.put(identity, acquired);
+            ownedObjects.put(identity, acquired);
             checkOpen(identity);
             return acquired;
         } catch (Throwable failure) {
-            held.remove(identity);
+            ownedObjects.remove(identity);
             stores.close(own);
             ownership.store().close();
             throw failure;
@@ -343,7 +346,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     private void recovered(DurableObject durable) {
-        Held known = held.get(durable.identity());
+        Held known = ownedObjects.get(durable.identity());
         if (known != null && !durable.context().hasReplicas()) {
             known.recovered = new WeakReference<>(durable.object());
             known.ownership.recovered();
@@ -360,7 +363,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     private boolean isUnused(Identity identity) {
-        Held known = held.get(identity);
+        Held known = ownedObjects.get(identity);
         return known != null && known.store.isUnused();
     }
 
@@ -371,7 +374,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     private boolean release(Identity identity) {
-        Held known = held.remove(identity);
+        Held known = ownedObjects.remove(identity);
         if (known != null) {
             known.cleanups.forEach(Cleaner.Cleanable::clean);
             try (Environment.Binding here = environment.bind()) {
@@ -431,7 +434,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             if (shared != null) {
                 shared.copy().end(ObjectCopy.removed(identity));
             }
-            Held known = held.get(identity);
+            Held known = ownedObjects.get(identity);
             for (DurableObject each : known == null ? List.<DurableObject>of() : known.store.durables()) {
                 each.delete();
                 each.store().claims().leave(each);
@@ -441,7 +444,7 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     private boolean deleteIfUnused(Identity identity) {
         releaseIfUnused(identity);
-        if (held.containsKey(identity)) {
+        if (ownedObjects.containsKey(identity)) {
             return false; // Another thread is constructing the object.
         }
         store.delete(identity.member());
@@ -469,7 +472,7 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     @Override
     public @Nullable DurableObject find(Identity identity) {
-        Held known = held.get(identity);
+        Held known = ownedObjects.get(identity);
         DurableObject alive = known == null ? null : known.store.claims().alive(identity);
         SharedObject shared = alive == null ? copy(identity) : null;
         return shared == null ? alive : shared.copy().durable();
@@ -502,7 +505,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 store.toString(),
                 hasFailed(),
                 Stream.concat(
-                                held.keySet().stream(),
+                                ownedObjects.keySet().stream(),
                                 copies().map(each -> each.copy().durable().identity()))
                         .map(Identity::toString)
                         .sorted()
@@ -522,7 +525,8 @@ public final class SharedHome extends StoreHome implements Viewed {
      * reloads it.
      */
     private boolean hasFailed() {
-        return held.values().stream().anyMatch(each -> each.store.storage().failure() != null);
+        return ownedObjects.values().stream()
+                .anyMatch(each -> each.store.storage().failure() != null);
     }
 
     private long sum(ToLongFunction<StoreBean> value) {
@@ -532,7 +536,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     @Override
     public Stream<DurableStore> stores() {
         return Stream.concat(
-                held.values().stream().map(each -> each.store),
+                ownedObjects.values().stream().map(each -> each.store),
                 copies().map(each -> each.copy().durable().store()));
     }
 
@@ -554,14 +558,15 @@ public final class SharedHome extends StoreHome implements Viewed {
     public void close() {
         List<SharedObject> open = copies().toList();
         open.stream()
-                .map(each -> each.request(CheckpointReason.SHUTDOWN, false).handle((done, reported) -> true))
+                .map(each -> each.request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
+                        .handle((done, reported) -> true))
                 .toList()
                 .forEach(CompletableFuture::join);
         closed = true;
         open.forEach(each -> each.copy().close());
         environment.states().removeNamed(name, SharedHome.class, this);
         store.beginClosing();
-        held.keySet().forEach(this::release);
+        ownedObjects.keySet().forEach(this::release);
     }
 
     @Override

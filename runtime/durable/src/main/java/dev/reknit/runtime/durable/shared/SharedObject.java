@@ -93,11 +93,12 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         this.lock = durable.lock();
         this.copy = new ObjectCopy(home, durable, image, this);
         this.reads = new CommittedReads(store, subject, this, self, copy);
-        lock.residence(this);
+        lock.residence(this); // From now on, calls take the lock through enter or enterToRead.
     }
 
     // ---- calls
 
+    /** Locks the row and the object, and updates the copy. A negative limit stands for the store's timeout. */
     @Override
     public void enter(long limitNanos, Runnable takeLock) {
         if (copy.hasEnded()) {
@@ -130,6 +131,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
+    /** Tries to lock the rows of the leading objects of this store in one statement. Returns how many it handled. */
     @Override
     public int reserve(List<Residence> objects, long limitNanos) {
         List<SharedObject> together = new ArrayList<>(objects.size());
@@ -197,6 +199,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return null;
     }
 
+    /** Returns whether this thread holds the row and the lock, which it keeps until its outermost call ends. */
     @Override
     public boolean isRetained() {
         return holder == Thread.currentThread();
@@ -223,6 +226,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         lock.unlock();
     }
 
+    /** Returns the object's place in the lock order, which is the same in all processes. */
     @Override
     public int rank() {
         return 31 * identity.name().hashCode() + Objects.hashCode(identity.key());
@@ -281,7 +285,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     /** Logs the changes that no journaled call has recorded, because another process may run the next call. */
     void logUnlogged() {
-        if (hasUnlogged() && copy.findChanges(false)) {
+        if (hasUnlogged() && copy.findChanges(/* isThorough= */ false)) {
             copy.durable().calls().save();
         }
     }
@@ -371,18 +375,18 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     // ---- checkpoints
 
     @Override
-    public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
+    public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged) {
         if (reason == CheckpointReason.ASKED && isRetained() && UndoLog.current() == null) {
             // Write the checkpoint on this thread, because the caller holds the row lock while it waits for the
             // checkpoint.
-            checkpoint(reason, needed);
+            checkpoint(reason, evenIfUnchanged);
             return CompletableFuture.completedFuture(null);
         }
         if (reason == CheckpointReason.LOG_SIZE
                 && ((lock.isHeldByCurrentThread() && copy.postponesCheckpoint()) || fileRequested.getAndSet(true))) {
             return CompletableFuture.completedFuture(null);
         }
-        return CompletableFuture.runAsync(() -> checkpointOrReport(reason, needed), BACKGROUND);
+        return CompletableFuture.runAsync(() -> checkpointOrReport(reason, evenIfUnchanged), BACKGROUND);
     }
 
     @Override
@@ -390,9 +394,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return fileRequested.get();
     }
 
-    private void checkpointOrReport(CheckpointReason reason, boolean needed) {
+    private void checkpointOrReport(CheckpointReason reason, boolean evenIfUnchanged) {
         try {
-            checkpoint(reason, needed);
+            checkpoint(reason, evenIfUnchanged);
         } catch (StoreException failure) {
             if (reason != CheckpointReason.ASKED && !home.isClosed()) {
                 ObjectContext context = copy.durable().context();
@@ -410,36 +414,36 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      * Takes a checkpoint. Each call has already committed its changes, so an idle, released or closing object only has
      * to save the changes made outside of calls, and needs no file.
      */
-    private void checkpoint(CheckpointReason reason, boolean needed) {
+    private void checkpoint(CheckpointReason reason, boolean evenIfUnchanged) {
         DurableObject durable = copy.durable();
         switch (reason) {
             case LEFT_ALONE, RELEASED, SHUTDOWN -> saveOutsideChanges();
             default -> {
-                if (needed
+                if (evenIfUnchanged
                         || reason == CheckpointReason.LOG_SIZE
                         || durable.context().measures().changes() > 0
                         || durable.unsaved().mayHaveChanged()) {
-                    locked(() -> writeFile(reason, needed));
+                    locked(() -> writeFile(reason, evenIfUnchanged));
                 }
             }
         }
     }
 
-    private boolean writeFile(CheckpointReason reason, boolean needed) {
+    private boolean writeFile(CheckpointReason reason, boolean evenIfUnchanged) {
         DurableObject durable = copy.durable();
         boolean isDue =
                 reason != CheckpointReason.LOG_SIZE || (durable.calls().needsFile() && !copy.postponesCheckpoint());
-        if (needed || (isDue && !copy.hasEnded())) {
-            durable.checkpointer().writeNow(self, reason, needed);
+        if (evenIfUnchanged || (isDue && !copy.hasEnded())) {
+            durable.checkpointer().writeNow(self, reason, evenIfUnchanged);
             copy.checkpointed();
         }
         return isDue;
     }
 
     private void saveOutsideChanges() {
-        if (BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(true))) {
+        if (BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(/* isThorough= */ true))) {
             locked(() -> {
-                if (copy.findChanges(true)) {
+                if (copy.findChanges(/* isThorough= */ true)) {
                     copy.durable().calls().save();
                 }
                 return true;
@@ -447,6 +451,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
+    /** Saves a new object that another refers to. Returns false if the object is busy. */
     @Override
     public boolean trySaveConstructed() {
         try {
@@ -494,6 +499,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return waiting;
     }
 
+    /** Reserves the next message of an outbox; null if none is due, or another process is delivering. */
     @Override
     public @Nullable Turn claim(String outbox, int awaitedFailures) {
         Claim claim = copy.hasEnded() ? null : store.claim(subject.member(), outbox, awaitedFailures);

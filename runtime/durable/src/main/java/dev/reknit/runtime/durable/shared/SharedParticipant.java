@@ -48,25 +48,26 @@ final class SharedParticipant implements RowParticipant {
         return rows.transaction().hasCommitted();
     }
 
-    private boolean isBeside(Participant other) {
+    private boolean sharesTransactionWith(Participant other) {
         return other instanceof SharedParticipant shared && shared.rows == rows;
     }
 
+    /** Writes the object's record. The decider is the participant whose commit determines the unit's outcome. */
     @Override
-    public void prepare(AtomicUnit unit, Participant decides) {
-        OuterTransaction outer = rows.transaction().outer();
-        if (outer != null ? decides == outer : isBeside(decides)) {
+    public void prepare(AtomicUnit unit, Participant decider) {
+        OuterTransaction outer = rows.transaction().outer(); // The application's, if it has locked the row.
+        if (outer != null ? decider == outer : sharesTransactionWith(decider)) {
             journal.stage(unit);
-        } else if (outer == null && decides instanceof OuterTransaction) {
+        } else if (outer == null && decider instanceof OuterTransaction) {
             if (object.isRemovedByThisThread()) {
                 throw new RefusedCallException(unit + " was rolled back: " + name() + " can be removed only by the"
                         + " transaction that has locked its row, but this call commits in two phases. Use the store's"
                         + " database at the level read committed, or remove the object after the call");
             }
             isTwoPhase = true;
-            journal.prepare(unit, decides);
+            journal.prepare(unit, decider);
         } else {
-            throw refused(unit, decides);
+            throw refused(unit, decider);
         }
     }
 
@@ -87,10 +88,11 @@ final class SharedParticipant implements RowParticipant {
         }
     }
 
+    /** Commits as the decider. If the database does not answer, {@link #awaitDecision} throws. */
     @Override
     public void decide(AtomicUnit unit, List<Participant> prepared) {
         for (Participant each : prepared) {
-            if (!isBeside(each)) {
+            if (!sharesTransactionWith(each)) {
                 throw refused(unit, each);
             }
         }
@@ -130,6 +132,7 @@ final class SharedParticipant implements RowParticipant {
         }
     }
 
+    /** Returns whether the object will never ask the decider for the outcome again, even after a crash. */
     @Override
     public boolean isSettled() {
         return settled;
@@ -140,7 +143,7 @@ final class SharedParticipant implements RowParticipant {
         journal.takeBack(unit);
     }
 
-    /** Does nothing: the next use of the object reloads the object, and so finds the outcome. */
+    /** Called if the outcome is unknown. The next use reloads the object, and so finds the outcome. */
     @Override
     public void doubt(AtomicUnit unit) {}
 }

@@ -44,14 +44,14 @@ final class UnsavedFields {
     private final List<Field> resettable = new ArrayList<>();
 
     /** The transient fields that are not declared {@code @Ephemeral}. */
-    private final List<Field> reportable = new ArrayList<>();
+    private final List<Field> possibleCaches = new ArrayList<>();
 
     private final List<Field> savedFinals = new ArrayList<>();
 
     /** An instance as recovery creates it; null until it is needed. */
     private volatile @Nullable Object prototype;
 
-    /** The values of the {@link #reportable} fields in that instance. */
+    /** The values of the {@link #possibleCaches} fields in that instance. */
     private volatile @Nullable Object @Nullable [] initialValues;
 
     private UnsavedFields(Class<?> type) {
@@ -76,7 +76,7 @@ final class UnsavedFields {
                 resettable.add(field);
             }
             if (mayBeCache(field)) {
-                reportable.add(field);
+                possibleCaches.add(field);
             }
         }
     }
@@ -91,7 +91,7 @@ final class UnsavedFields {
     }
 
     boolean mayHaveCache() {
-        return !reportable.isEmpty();
+        return !possibleCaches.isEmpty();
     }
 
     /** Returns the unsaved fields that are not final. */
@@ -127,16 +127,16 @@ final class UnsavedFields {
      * be reset. The flag may mark that collection as outdated. The part is then as a recovery would create it.
      */
     void dropCollectionBesideFlag(Object part, StateTypes types, Predicate<Object> isPart) {
-        if (reportable.size() != 2) {
+        if (possibleCaches.size() != 2) {
             return;
         }
-        int flag = reportable.get(0).getType() == boolean.class ? 0 : 1;
-        Field other = reportable.get(1 - flag);
+        int flag = possibleCaches.get(0).getType() == boolean.class ? 0 : 1;
+        Field other = possibleCaches.get(1 - flag);
         if (Instances.get(other, part) instanceof Collection<?> elements
-                && Instances.get(reportable.get(flag), part) instanceof Boolean value
+                && Instances.get(possibleCaches.get(flag), part) instanceof Boolean value
                 && !value.equals(initialValues(types)[flag])
                 && initialValues(types)[1 - flag] == null
-                && resettable.containsAll(reportable)
+                && resettable.containsAll(possibleCaches)
                 && elements.stream().allMatch(each -> isData(each, part, isPart))) {
             Instances.set(other, part, null);
         }
@@ -151,8 +151,8 @@ final class UnsavedFields {
 
     /** Gives the transient fields that hold immutable values those of a recovered part. */
     void resetValues(Object part, StateTypes types) {
-        for (int i = 0; i < reportable.size(); i++) {
-            Field field = reportable.get(i);
+        for (int i = 0; i < possibleCaches.size(); i++) {
+            Field field = possibleCaches.get(i);
             if (!Modifier.isFinal(field.getModifiers()) && holdsValue(field, part)) {
                 Object initial = initialValues(types)[i];
                 if (ResultKinds.isValue(initial, part)) {
@@ -173,7 +173,7 @@ final class UnsavedFields {
     private @Nullable Object[] initialValues(StateTypes types) {
         @Nullable Object[] known = initialValues;
         if (known == null) {
-            known = reportable.stream()
+            known = possibleCaches.stream()
                     .map(each -> Instances.get(each, prototype(types)))
                     .toArray();
             initialValues = known;
@@ -202,8 +202,8 @@ final class UnsavedFields {
      * @param isPart tests for objects of the state, which are never stale
      */
     void reportMutable(Object holder, Predicate<Object> isPart, Consumer<Field> to) {
-        for (int i = 0; i < reportable.size(); i++) {
-            Field field = reportable.get(i);
+        for (int i = 0; i < possibleCaches.size(); i++) {
+            Field field = possibleCaches.get(i);
             Object value = field.getType().isPrimitive() ? null : Instances.get(field, holder);
             if (value != null
                     && !CopyRules.isStable(value)
@@ -216,9 +216,9 @@ final class UnsavedFields {
 
     /** Names the non-final transient fields. */
     void reportAll(Consumer<Field> to) {
-        for (int i = 0; i < reportable.size(); i++) {
-            if (!Modifier.isFinal(reportable.get(i).getModifiers())) {
-                to.accept(reportable.get(i));
+        for (int i = 0; i < possibleCaches.size(); i++) {
+            if (!Modifier.isFinal(possibleCaches.get(i).getModifiers())) {
+                to.accept(possibleCaches.get(i));
             }
         }
     }

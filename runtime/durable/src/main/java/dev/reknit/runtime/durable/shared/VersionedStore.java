@@ -23,6 +23,7 @@ public interface VersionedStore extends SharedStore {
     /**
      * An object, with the facts about its class that the store needs.
      *
+     * @param member the object's name and key
      * @param formerNames the former names of the class; a state under one of them moves to the current name
      */
     record Subject(Member member, List<String> formerNames, boolean hasOutbox) {}
@@ -84,7 +85,7 @@ public interface VersionedStore extends SharedStore {
          */
         boolean advance(Image image, RecordReader reader);
 
-        /** Returns whether the last commit had the given {@linkplain Image#describe declarations}. */
+        /** Returns whether the last commit had the given {@linkplain Image#describe hash of field types}. */
         boolean hasDeclarations(int declarations);
     }
 
