@@ -9,24 +9,24 @@ import java.util.function.Consumer;
 /**
  * Detects writes by reflection, which bypass all write barriers: finds the woven objects of a
  * {@linkplain dev.reknit.runtime.encoding graph} that differ from their saved contents although no write was reported.
- * The caller holds the graph's lock, and has finished each {@link SecondLook}. The audit may run in increments; it then
- * misses objects that move in between.
+ * The caller holds the graph's lock, and has finished the {@linkplain SecondLook verification} of earlier encodings.
+ * The audit may run in increments; it then misses objects that move in between.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Audit {
     /** The work of visiting one object, expressed as the number of bytes that can be read in the same time. */
-    private static final int OBJECT = 100;
+    private static final int WORK_PER_OBJECT = 100;
 
     /** The minimum work for one element of a collection. */
-    private static final long ELEMENT = 8;
+    private static final long WORK_PER_ELEMENT = 8;
 
     private final ObjectTable table;
     private final GraphWalk walk;
     private long work;
 
-    /** The number of visited objects that have a fingerprint. */
-    private long met;
+    /** The number of visited objects that have a fingerprint, which is a hash of their saved bytes. */
+    private long fingerprintsVisited;
 
     /** Creates an audit that has not started. */
     public Audit(ObjectTable table, Object root) {
@@ -39,7 +39,7 @@ public final class Audit {
      * values remain unvisited.
      */
     public boolean isDone() {
-        return walk.isDone() || met >= table.fingerprints().count();
+        return walk.isDone() || fingerprintsVisited >= table.fingerprints().count();
     }
 
     /** Returns the work done so far, in bytes or their equivalent in time. */
@@ -50,38 +50,42 @@ public final class Audit {
     /**
      * Examines the next object, and further ones while they fit the budget.
      *
-     * @param most the budget, in units of {@link #work}
+     * @param budget the budget, in units of {@link #work}
      * @param changed receives the watched objects that differ from their saved state
      */
-    public void goOn(long most, Consumer<Object> changed) {
+    public void goOn(long budget, Consumer<Object> changed) {
         long before = work;
-        while (!isDone() && (work == before || work - before + leastWork(walk.next()) <= most)) {
+        while (!isDone() && (work == before || work - before + leastWork(walk.next()) <= budget)) {
             Object next = walk.next();
-            boolean read = walk.read();
-            work += OBJECT + (read ? table.trial().length() + Elements.count(next) * ELEMENT : 0);
-            if (next instanceof Marked marked && isChanged(marked, read)) {
+            // Encodes the object into the table's scratch encoder, trial(), and advances the walk.
+            boolean isEncoded = walk.read();
+            work += WORK_PER_OBJECT
+                    + (isEncoded ? table.trial().length() + Elements.count(next) * WORK_PER_ELEMENT : 0);
+            if (next instanceof Marked marked && isChanged(marked, isEncoded)) {
                 changed.accept(next);
             }
         }
     }
 
-    private boolean isChanged(Marked object, boolean read) {
+    /** Returns whether an object has changed although it is still watched, which a negative mark shows. */
+    private boolean isChanged(Marked object, boolean isEncoded) {
         if (object instanceof TrackedCollection) {
-            // A copier has overwritten the mark of an element, so the element has lost its number.
+            // An element loses its number if a reflective copy of fields overwrites its mark.
             return walk.metUnnumbered() && table.isSaved(object);
         }
         long number = table.keeper().number(object);
         if (!table.fingerprints().has(number)) {
             return false;
         }
-        met++;
+        fingerprintsVisited++;
+        // A large object is saved, and therefore compared, field by field.
         if (table.histories().get(number) instanceof FieldHistory fields) {
             return !table.histories().matches(object, fields) && object.reknit$mark() < 0;
         }
-        return !(read && table.fingerprints().is(number, table.trial().print())) && object.reknit$mark() < 0;
+        return !(isEncoded && table.fingerprints().is(number, table.trial().print())) && object.reknit$mark() < 0;
     }
 
     private static long leastWork(Object object) {
-        return OBJECT + Elements.count(object) * ELEMENT;
+        return WORK_PER_OBJECT + Elements.count(object) * WORK_PER_ELEMENT;
     }
 }

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class CallDecoding {
-    private final ObjectLoader graph;
+    private final ObjectLoader loader;
 
     /** Keyed by identity, since comparing the shapes' contents for each call would be slow. */
-    private final Map<CallShape, Known> known = new IdentityHashMap<>();
+    private final Map<CallShape, Known> mappings = new IdentityHashMap<>();
 
     /** Creates a decoder that may instantiate the given types. */
     public CallDecoding(StateTypes types) {
@@ -24,15 +24,16 @@ public final class CallDecoding {
     }
 
     @Internal
-    public CallDecoding(ObjectLoader graph) {
-        this.graph = graph;
+    public CallDecoding(ObjectLoader loader) {
+        this.loader = loader;
     }
 
+    /** Caches the {@code shape} that maps a call's stored parameters to the current ones, {@code today}. */
     private record Known(CallShape today, StoredClass shape) {}
 
     /** Adds the class descriptions that {@link ClassTable#describe} returned. */
     public void classes(byte[] description) {
-        graph.record(RecordSink.CLASSES, description);
+        loader.record(RecordSink.CLASSES, description);
     }
 
     /**
@@ -41,23 +42,23 @@ public final class CallDecoding {
      * @param bytes contains the call; not retained
      * @param stored the parameters at the time the call was written
      * @param today the current parameters, matched by name; one that was not stored gets 0 or null
-     * @param there existing objects to use, by their numbers within the call
+     * @param existing existing objects to use, by their numbers within the call
      * @throws StateReadException if the arguments cannot be decoded
      */
     public @Nullable Object[] arguments(
-            byte[] bytes, int from, int to, CallShape stored, CallShape today, Map<Integer, Object> there) {
-        Known call = known.get(stored);
+            byte[] bytes, int from, int to, CallShape stored, CallShape today, Map<Integer, Object> existing) {
+        Known call = mappings.get(stored);
         if (call == null || call.today != today) {
             call = new Known(today, stored.mappedTo(today));
-            known.put(stored, call);
+            mappings.put(stored, call);
         }
-        return graph.arguments(
-                bytes, from, to, call.shape, today.shapes().get(0).fields(), there);
+        return loader.arguments(
+                bytes, from, to, call.shape, today.shapes().get(0).fields(), existing);
     }
 
-    /** Returns whether the arguments of the last call had other fields than their current classes. */
+    /** Returns whether the arguments of the last call were stored with fields that differ from the current ones. */
     @Internal
     public boolean hasSkippedField() {
-        return graph.hasSkippedField();
+        return loader.hasSkippedField();
     }
 }

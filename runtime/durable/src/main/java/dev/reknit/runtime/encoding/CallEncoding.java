@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * @hidden Internal; not part of the API.
  */
 public final class CallEncoding {
-    private static final int MAX_KEPT = 1 << 16;
+    private static final int MAX_REUSED_BUFFER_BYTES = 1 << 16;
 
     private final ClassTable classes;
     private final CallNumbers numbers = new CallNumbers();
@@ -52,7 +52,7 @@ public final class CallEncoding {
 
     /** Begins a call. The caller then writes the arguments in order. */
     public StateWriter begin() {
-        if (to.bytes().length > MAX_KEPT) {
+        if (to.bytes().length > MAX_REUSED_BUFFER_BYTES) {
             to = new StateWriter(classes, numbers);
         }
         to.cutTo(reservedBytes);
@@ -90,6 +90,7 @@ public final class CallEncoding {
      */
     public int end(Known known, UnaryOperator<Object> substitute) {
         if (!to.queue().isEmpty()) {
+            // Serializers may run woven code, which must not count as part of the running call.
             UndoLog paused = UndoLog.pause();
             try {
                 writeObjects(known, substitute);

@@ -15,7 +15,9 @@ import java.util.List;
  * @hidden Internal; not part of the API.
  */
 public final class CallShape {
+    /** The parameters, described like a class with one field for each, so that they are read like fields. */
     private final Shape shape;
+
     private final Descriptor descriptor;
 
     private CallShape(Shape shape) {
@@ -33,7 +35,7 @@ public final class CallShape {
     public static CallShape of(String method, List<String> names, List<String> types) {
         List<Shape.Field> fields = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
-            fields.add(new Shape.Field(names.get(i), types.get(i), true));
+            fields.add(new Shape.Field(names.get(i), types.get(i), /* isFinal= */ true));
         }
         return new CallShape(new Shape(method, List.of(), List.copyOf(fields)));
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class ClassTable extends DescriptorTable {
-    /** The class numbers, indexed by serializer id. */
+    /** The class numbers, indexed by serializer id; 0 for a class that has none yet. */
     private volatile int[] numbers = {};
 
     /** The types that recovery may instantiate; null for any. */
@@ -45,7 +45,7 @@ public final class ClassTable extends DescriptorTable {
         return readable == null ? StateOwners.NONE : readable.owners();
     }
 
-    /** Returns whether recovery can instantiate a class that is written for the first time. */
+    /** Returns whether recovery can instantiate a class. A class that has a number was checked before. */
     boolean isReadable(Serializer serializer) {
         int[] now = numbers;
         StateTypes readable = types;
@@ -55,7 +55,7 @@ public final class ClassTable extends DescriptorTable {
                 || readable.find(serializer.descriptor()) != null;
     }
 
-    /** The opposite of {@link #isReadable}, for a class whose objects are saved in another way. Caches the result. */
+    /** Returns whether a class is not {@linkplain #isReadable readable}, and caches a positive answer. */
     boolean isExcluded(Serializer serializer) {
         List<Serializer> known = excluded;
         if (known.contains(serializer)) {

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * the name of a {@linkplain ComparatorConstants constant}.
  *
  * <p>The same applies to a comparator or clock of an unwoven class that the allowlist excludes, unless it is a
- * comparator with mutable state. Thread-safe.
+ * comparator with mutable state. A composed comparator, such as {@code nullsFirst(lambda)}, also has a <i>whole
+ * name</i>, which {@link WholeComparators} assigns. Thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -54,8 +55,9 @@ public final class ConstructorValues {
     static final Serializer WHOLE = new Named(Shape.parse(FIELDS + "\n=whole I"));
 
     /**
-     * Has two names: that of a constant, and the whole name of a field, which applies if the constant is gone. The added
-     * values are strings, since earlier releases scan them as elements of the collection if its field was removed.
+     * Has two names: that of a constant, and the whole name of a field, which applies if the constant is gone. The
+     * added values are strings, since earlier releases scan them as elements of the collection if its field was
+     * removed.
      */
     static final Serializer WITH_FALLBACK = new Named(Shape.parse(FIELDS
             + "\n=secondOwner Ljava/lang/String;\n=secondField Ljava/lang/String;\n=secondIndex Ljava/lang/String;"));
@@ -82,6 +84,7 @@ public final class ConstructorValues {
     @Internal
     public record Name(String owner, String field, int index) {}
 
+    /** A name of a value, and whether recovery can run the initializer of that field without a constructor. */
     @Internal
     public record Origin(Name name, boolean hasInitializer) {
         /** Returns whether the reader of an encoding can resolve the name. */
@@ -160,7 +163,10 @@ public final class ConstructorValues {
         noteCollections(holder, null);
     }
 
-    /** Returns the tokens of the comparators that recovery can take only from the constructed durable object. */
+    /**
+     * Returns a token, which stands for its identity, for each comparator that recovery can take only from the
+     * constructed durable object.
+     */
     static Map<Name, Object> tokens(Object root) {
         Map<Name, Object> tokens = new HashMap<>();
         for (Class<?> level = root.getClass(); Saveable.class.isAssignableFrom(level); level = level.getSuperclass()) {
@@ -235,6 +241,7 @@ public final class ConstructorValues {
         // Earlier releases read only the first name. Those that may share a store do not all know whole names.
         boolean isFieldFirst = to.owners().isExclusive();
         Name second = isFieldFirst ? constant : field;
+        // The name counts as one reference of its holder, so that errors name the right field.
         int references = to.references();
         to.putTag(Tag.VALUE);
         to.putClass(WITH_FALLBACK);
@@ -245,7 +252,10 @@ public final class ConstructorValues {
         to.references(references);
     }
 
-    /** Writes the comparator that another reverses; as the reverse of that one, if that has a whole name. */
+    /**
+     * Writes the comparator inside a reversing wrapper. If the wrapper has the whole name of a field, writes that name
+     * with the next index, which means its reverse.
+     */
     @Internal
     public static void putReversed(Comparator<?> reversing, StateWriter to) {
         // The subclasses of the writer hash or compare the references.
@@ -324,8 +334,8 @@ public final class ConstructorValues {
     }
 
     /**
-     * Writes a comparator that wraps an unsaveable one by the name of its constant. Returns false if there is none, or if
-     * the wrapped comparator has the name of a constructor's field.
+     * Writes a comparator that wraps an unsaveable one by the name of its constant. Returns false if there is none, or
+     * if the wrapped comparator has the name of a constructor's field.
      */
     @Internal
     public static boolean putWrapper(Object wrapper, Object wrapped, StateWriter to) {
@@ -335,7 +345,7 @@ public final class ConstructorValues {
                 && putNamed(wrapper, to);
     }
 
-    /** Writes a value whose class the allowlist excludes by its name. Returns false if it has none, or has state. */
+    /** Writes the name of a value whose class the allowlist excludes. Returns false if it has none, or has state. */
     static boolean putExcluded(Object value, StateWriter to) {
         return (isNamed(value) || ComparatorSearch.hasNothingToSave(value)) && putNamed(value, to);
     }
@@ -414,6 +424,7 @@ public final class ConstructorValues {
         @Override
         public Object make(StateReader from) {
             Name name = read(descriptor(), from, from.graph().types());
+            // In a whole name, an odd index means the reverse of the comparator at the index before it.
             int reversals = this != SERIALIZER && name.index > 0 ? name.index % 2 : 0;
             Object value = NamedValueLookup.resolve(
                     new Name(name.owner, name.field, name.index - reversals),

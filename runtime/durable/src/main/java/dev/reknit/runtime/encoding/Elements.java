@@ -22,6 +22,7 @@ public final class Elements {
         if (type.isArray()) {
             return Array.getLength(object);
         }
+        // JDK collections have no class loader, and their views are member classes.
         if (!(object instanceof TrackedCollection) && (type.getClassLoader() != null || type.isMemberClass())) {
             return 0;
         }

@@ -26,12 +26,12 @@ public record FieldNotes(String text) {
     /** Returns this version's notes on the classes that some {@link RecordSink#CLASSES} records describe. */
     public static FieldNotes of(List<byte[]> classes, StateTypes types) {
         Set<String> lines = new TreeSet<>();
-        forEach(classes, types, (name, stored, today) -> {
-            Shape.Field own = today.get(stored);
-            if (own == null) {
-                lines.add(name);
+        forEachStoredField(classes, types, (qualifiedName, stored, currentFields) -> {
+            Shape.Field current = currentFields.get(stored);
+            if (current == null) {
+                lines.add(qualifiedName);
             } else {
-                own.formerNames().forEach(each -> lines.add(name + ' ' + each));
+                current.formerNames().forEach(each -> lines.add(qualifiedName + ' ' + each));
             }
         });
         return new FieldNotes(String.join("\n", lines));
@@ -45,17 +45,19 @@ public record FieldNotes(String text) {
     public void check(List<byte[]> classes, StateTypes types) {
         if (!text.isEmpty()) {
             Set<String> lines = lines();
-            forEach(
+            forEachStoredField(
                     classes,
                     types,
-                    (name, stored, today) -> today.values().forEach(each -> {
-                        if (!today.containsKey(stored)
-                                && !each.isNamed(stored)
-                                && lines.contains(name + ' ' + each.name())) {
-                            throw new StateReadException(
-                                    "a newer version of the application has renamed " + each.name() + " to " + name);
-                        }
-                    }));
+                    (qualifiedName, stored, currentFields) -> currentFields
+                            .values()
+                            .forEach(each -> {
+                                if (!currentFields.containsKey(stored)
+                                        && !each.isNamed(stored)
+                                        && lines.contains(qualifiedName + ' ' + each.name())) {
+                                    throw new StateReadException("a newer version of the application has renamed "
+                                            + each.name() + " to " + qualifiedName);
+                                }
+                            }));
         }
     }
 
@@ -64,19 +66,22 @@ public record FieldNotes(String text) {
     }
 
     private interface FieldVisitor {
-        void visit(String withClass, String stored, Map<String, Shape.Field> today);
+        void visit(String qualifiedName, String storedName, Map<String, Shape.Field> currentFields);
     }
 
-    private static void forEach(List<byte[]> classes, StateTypes types, FieldVisitor visitor) {
+    private static void forEachStoredField(List<byte[]> classes, StateTypes types, FieldVisitor visitor) {
         StoredGraph stored = new StoredGraph();
         classes.forEach(each -> stored.record(RecordSink.CLASSES, each));
         for (StoredClass type : stored.classes()) {
             Serializer serializer = type.fields().isEmpty() ? null : types.find(type.descriptor);
             if (serializer != null) {
-                Map<String, Shape.Field> today = new HashMap<>();
-                serializer.shapes().forEach(level -> level.fields().forEach(each -> today.put(each.name(), each)));
+                Map<String, Shape.Field> currentFields = new HashMap<>();
+                serializer
+                        .shapes()
+                        .forEach(level -> level.fields().forEach(each -> currentFields.put(each.name(), each)));
                 type.fields()
-                        .forEach(each -> visitor.visit(type.descriptor.name() + '.' + each.name(), each.name(), today));
+                        .forEach(each ->
+                                visitor.visit(type.descriptor.name() + '.' + each.name(), each.name(), currentFields));
             }
         }
     }

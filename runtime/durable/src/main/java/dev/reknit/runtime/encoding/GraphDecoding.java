@@ -25,9 +25,11 @@ import org.jspecify.annotations.Nullable;
 public final class GraphDecoding {
     private final ObjectLoader loader;
     private final StoredGraph stored;
+    /** For each stored object, its number and the instance that was created for it. */
     private final Slots slots;
+
     private boolean keepsNumbers;
-    private @Nullable Object filled;
+    private @Nullable Object filledRoot;
 
     /** Creates a decoding that may instantiate the given types. */
     public GraphDecoding(StateTypes types) {
@@ -61,13 +63,13 @@ public final class GraphDecoding {
      * @throws StateReadException if the state cannot be restored; the object may then be partly filled
      */
     public void fill(Object root, long number) {
-        filled = root;
+        filledRoot = root;
         loader.fill(root, number);
     }
 
     /**
-     * Prepares to {@link #fill} an object that other processes have too. Its parts keep their numbers even if their
-     * classes have changed.
+     * Prepares to {@link #fill} an object that is shared with other processes. Its parts keep their numbers even if
+     * their classes have changed.
      *
      * @param live the objects to use instead of new ones; null for none
      */
@@ -101,7 +103,10 @@ public final class GraphDecoding {
         return loader.replaced();
     }
 
-    /** Returns the classes of saved objects with mutable contents, for which a final field keeps another class. */
+    /**
+     * Returns the classes of the mutable saved objects that were skipped, because their final field now holds an object
+     * of another class.
+     */
     public List<String> skippedClasses() {
         return loader.skipped();
     }
@@ -133,29 +138,33 @@ public final class GraphDecoding {
      * @return whether the next encoding may be incremental
      */
     public boolean know(ObjectTable table) {
-        boolean current = loader.isAsStored()
+        boolean isUnchanged = loader.isAsStored()
                 && stored.classes().stream()
                         .allMatch(each -> ResolvedClass.of(each).isCurrent());
-        if (current) {
+        if (isUnchanged) {
             stored.classes().forEach(each -> table.classes().add(each.descriptor));
         }
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
-            if (made != null && (current || (keepsNumbers && (made == filled || !SaveableSerializer.isOwner(made))))) {
+            // isOwner is true of durable objects. Of those, only the root belongs to this graph.
+            if (made != null
+                    && (isUnchanged || (keepsNumbers && (made == filledRoot || !SaveableSerializer.isOwner(made))))) {
                 table.put(made, slots.number(i));
             } else {
-                table.numberBehind(slots.number(i));
+                table.numberBehind(slots.number(i)); // Only reserves the number.
             }
         }
-        for (int i = 0; current && i < slots.count(); i++) {
+        // Take the fingerprints against which later changes are detected: first those of the woven objects.
+        for (int i = 0; isUnchanged && i < slots.count(); i++) {
             Object made = slots.objects[i];
             if (made != null) {
                 table.expect(made);
             }
         }
+        // Then hold the untracked objects weakly, and fingerprint them by a comparison whose result is ignored.
         table.letGo();
         table.compare(any -> false, changed -> {});
-        return current;
+        return isUnchanged;
     }
 
     /**

@@ -45,10 +45,10 @@ public final class GraphEncoding {
     /** A bit for each of the {@link #written} objects, set if the object had been saved before. */
     private final BitSet rewritten = new BitSet();
 
-    /** The writer of edits; null if collections are written only whole or by key. */
+    /** Writes <i>edits</i>, the changed ranges of a collection; null to write collections only whole or by key. */
     private @Nullable EditWriter edits;
 
-    private @Nullable SecondLook look;
+    private @Nullable SecondLook verification;
 
     /** The object whose encoding has failed. */
     private @Nullable Object refused;
@@ -61,7 +61,7 @@ public final class GraphEncoding {
 
     /** Begins an incremental encoding of the changes since the previous one. */
     public GraphEncoding(ObjectTable table, RecordSink sink) {
-        this(table, sink, false);
+        this(table, sink, /* whole= */ false);
     }
 
     /**
@@ -78,7 +78,7 @@ public final class GraphEncoding {
         }
         to = new StateWriter(table.classes(), table);
         output = new RecordOutput(table.classes(), to, sink);
-        to.queue().keep();
+        to.queue().keep(); // The queue also serves as the list of written objects.
     }
 
     /**
@@ -88,7 +88,7 @@ public final class GraphEncoding {
      * @param lock the graph's lock
      */
     public static GraphEncoding forLog(ObjectTable table, RecordSink sink, boolean whole, InstanceLock lock) {
-        GraphEncoding encoding = new GraphEncoding(table, sink, whole).withEdits(lock, false);
+        GraphEncoding encoding = new GraphEncoding(table, sink, whole).withEdits(lock, /* forFile= */ false);
         encoding.output.skipClasses(table.classesInLog());
         return encoding;
     }
@@ -98,7 +98,7 @@ public final class GraphEncoding {
      * {@link ObjectTable#fileWritten} once the file is durable.
      */
     public static GraphEncoding forFile(ObjectTable table, RecordSink sink, boolean whole, InstanceLock lock) {
-        return new GraphEncoding(table, sink, whole).withEdits(lock, true);
+        return new GraphEncoding(table, sink, whole).withEdits(lock, /* forFile= */ true);
     }
 
     private GraphEncoding withEdits(InstanceLock lock, boolean forFile) {
@@ -162,13 +162,13 @@ public final class GraphEncoding {
         if (firstRoot == null) {
             firstRoot = new WeakReference<>(root);
         }
-        long known = table.find(root);
-        if (known != 0) {
-            return known;
+        long savedNumber = table.find(root);
+        if (savedNumber != 0) {
+            return savedNumber;
         }
         long number = table.add(root);
         to.queue().add(root, number);
-        drain(root, false);
+        writeQueued(root, /* isSaved= */ false);
         return number;
     }
 
@@ -179,16 +179,17 @@ public final class GraphEncoding {
      * @throws StateCaptureException as {@link #root} does
      */
     public void changed(Object object) {
-        long known = table.find(object);
-        if (known != 0 && (edits == null || !edits.hasWritten(known))) {
-            table.watch(object, known);
+        long savedNumber = table.find(object);
+        if (savedNumber != 0 && (edits == null || !edits.hasWritten(savedNumber))) {
+            table.watch(object, savedNumber);
             rewritten.set(to.queue().size());
-            to.queue().add(object, known);
-            drain(object, true);
+            to.queue().add(object, savedNumber);
+            writeQueued(object, /* isSaved= */ true);
         }
-        Object shown = Serializers.of(object).shown(object);
-        if (shown != null) {
-            changed(shown);
+        // A change through a view is a change of the collection behind it.
+        Object backing = Serializers.of(object).shown(object);
+        if (backing != null) {
+            changed(backing);
         }
     }
 
@@ -200,19 +201,19 @@ public final class GraphEncoding {
      * @throws StateCaptureException as {@link #root} does
      */
     public void changed(Object collection, Collection<?> keys) {
-        long known = table.find(collection);
-        if (known == 0) {
+        long savedNumber = table.find(collection);
+        if (savedNumber == 0) {
             return;
         }
         boolean done;
         try {
             done = collection.getClass().isArray()
-                    ? edits != null && table.outdate(collection) && edits.writeElements(collection, known, keys)
-                    : writeKeys(collection, known, keys);
+                    ? edits != null && table.outdate(collection) && edits.writeElements(collection, savedNumber, keys)
+                    : writeKeys(collection, savedNumber, keys);
         } catch (Refusal e) {
             throw refused(collection, collection, e);
         }
-        drain(collection, false);
+        writeQueued(collection, /* isSaved= */ false);
         if (done) {
             table.shareUnmarkedIn(collection);
         } else {
@@ -220,6 +221,7 @@ public final class GraphEncoding {
         }
     }
 
+    /** Writes only the given keys of a map or set. Returns false if it must be written in another way. */
     private boolean writeKeys(Object collection, long number, Collection<?> tokens) {
         boolean byKey = Keys.areSavedFor(collection) && (edits == null || !edits.hasWritten(number));
         if (spareKeys.size() == keys.size()) {
@@ -237,7 +239,7 @@ public final class GraphEncoding {
         return true;
     }
 
-    /** Writes a {@link Numbering}, after all objects. */
+    /** Appends a {@link Numbering}, which keeps other processes from reusing the numbers assigned so far. */
     @Internal
     public void reserveNumbers(long uniqueSince) {
         table.numberBehind(table.last() + 1);
@@ -262,11 +264,11 @@ public final class GraphEncoding {
      * @param objects the records of type {@link RecordSink#OBJECTS}, in order
      */
     public SecondLook look(List<byte[]> objects) {
-        if (look == null) {
-            look = new SecondLook(table, written(), keys, edits == null ? Map.of() : edits.edited());
+        if (verification == null) {
+            verification = new SecondLook(table, written(), keys, edits == null ? Map.of() : edits.edited());
         }
-        look.begin(objects);
-        return look;
+        verification.begin(objects);
+        return verification;
     }
 
     /** Returns the objects that were written whole or as edits, in order. After a failure, includes the queued ones. */
@@ -274,7 +276,8 @@ public final class GraphEncoding {
         return to.queue().all();
     }
 
-    private void drain(Object from, boolean isSaved) {
+    /** Writes the queued objects, and the new ones that they lead to. {@code isSaved} applies to {@code from}. */
+    private void writeQueued(Object from, boolean isSaved) {
         ObjectQueue queue = to.queue();
         Object object = from;
         try {

@@ -29,6 +29,7 @@ import java.util.function.LongConsumer;
  */
 public final class GraphMerge {
     private final StoredGraph stored = new StoredGraph();
+    /** The objects to write, by <i>slot</i>: their index in {@link #stored}. */
     private final BitSet kept = new BitSet();
 
     /**
@@ -47,16 +48,17 @@ public final class GraphMerge {
      * @throws StateReadException if a record is missing or corrupt
      */
     public void keep(long root) {
-        Deque<Integer> open = new ArrayDeque<>();
-        add(root, open);
-        while (!open.isEmpty()) {
-            stored.scan().object(stored, open.remove(), number -> add(number, open));
+        Deque<Integer> pending = new ArrayDeque<>();
+        add(root, pending);
+        while (!pending.isEmpty()) {
+            stored.scan().object(stored, pending.remove(), number -> add(number, pending));
         }
     }
 
     /** Keeps unreachable objects too, since a live object may refer to them again. */
     public void keepAll() {
         for (int slot = 0; slot < stored.slots().count(); slot++) {
+            // Class 0 means that the slot has a number, but no record of an object.
             kept.set(slot, stored.slots().classes[slot] != 0);
         }
     }
@@ -85,15 +87,18 @@ public final class GraphMerge {
         return !in.atEnd() || !stored.pieces(slot).isEmpty();
     }
 
-    private void add(long number, Deque<Integer> open) {
+    private void add(long number, Deque<Integer> pending) {
         int slot = stored.slot(number);
         if (!kept.get(slot)) {
             kept.set(slot);
-            open.add(slot);
+            pending.add(slot);
         }
     }
 
-    /** Returns whether any record had edits or revisions, which readers of format 3 reject. */
+    /**
+     * Returns whether any record had edits (partial changes of an object), or the revision counters that edits build
+     * on. Readers of format 3 reject both.
+     */
     public boolean hasEdits() {
         return stored.hasEdits();
     }
@@ -140,6 +145,7 @@ public final class GraphMerge {
                 EditEntries.writeRevision(stored.slots().number(slot), revision, output);
             }
         }
+        // In a shared store, this entry keeps the numbers of dropped objects from being assigned again.
         Numbering numbering = withRevisions ? Numbering.of(stored) : null;
         if (numbering != null && numbering.number() == stored.slots().highestNumber()) {
             numbering.write(output);
@@ -147,19 +153,23 @@ public final class GraphMerge {
         output.flush();
     }
 
+    /**
+     * Writes one object with the pieces that follow its record: changes by key are folded into the contents, and
+     * otherwise the continuations are copied.
+     */
     private void write(int slot, RecordOutput output) {
         List<Piece> pieces = stored.pieces(slot);
-        boolean changes = stored.hasChangesByKey(slot);
+        boolean hasChangesByKey = stored.hasChangesByKey(slot);
         output.begin(stored.slots().number(slot), stored.slots().classes[slot]);
         ByteInput in = stored.input(slot);
-        if (changes) {
+        if (hasChangesByKey) {
             new KeyFold(stored).write(slot, output.writer());
         } else {
             output.writer().putBytes(in.bytes, in.at, in.left());
         }
         output.end();
         for (Piece each : pieces) {
-            if (!changes) {
+            if (!hasChangesByKey) {
                 output.begin(stored.slots().number(slot), DescriptorTable.MORE);
                 ByteInput more = stored.input(each);
                 output.writer().putBytes(more.bytes, more.at, more.left());

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Keys {
-    private static final Set<Class<?>> VALUES = Set.of(
+    /** The classes whose instances are equal exactly if their encoded bytes are, so stored keys can be matched. */
+    private static final Set<Class<?>> EQUAL_BY_BYTES = Set.of(
             String.class,
             Integer.class,
             Long.class,
@@ -65,13 +66,13 @@ public final class Keys {
             YearMonth.class,
             ZonedDateTime.class);
 
-    private static final ClassValue<Boolean> RECORDS = new ClassValue<>() {
+    private static final ClassValue<Boolean> IS_RECORD_EQUAL_BY_BYTES = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             // Only a record whose components are all values is written inline. This check also excludes a record that
             // refers to its own class.
             return Serializers.of(type).descriptor().kind() == Kind.VALUE
-                    && hasOwnEquals(type)
+                    && hasGeneratedEquals(type)
                     && Stream.of(type.getRecordComponents())
                             .map(RecordComponent::getType)
                             .allMatch(each -> each.isPrimitive() || each.isEnum() || isEqualByBytes(each));
@@ -93,7 +94,10 @@ public final class Keys {
         }
     }
 
-    /** Returns whether an object is an array, or a keyed collection whose order does not depend on its history. */
+    /**
+     * Returns whether the changes of a collection can be saved key by key. That holds for an array, and for a map or
+     * set that does not keep the order of insertion.
+     */
     public static boolean areSavedFor(Object collection) {
         if (collection instanceof HashMap || collection instanceof HashSet) {
             return !(collection instanceof LinkedHashMap || collection instanceof LinkedHashSet);
@@ -110,7 +114,7 @@ public final class Keys {
      * the same bytes.
      */
     public static @Nullable Object token(@Nullable Object key) {
-        return key instanceof Identity || areEqualByBytes(key, false) ? key : new Identity(key);
+        return key instanceof Identity || areEqualByBytes(key, /* sorted= */ false) ? key : new Identity(key);
     }
 
     @Internal
@@ -122,16 +126,16 @@ public final class Keys {
     @Internal
     public static boolean isFoundByBytes(Object collection, @Nullable Object key) {
         if (collection instanceof TreeMap<?, ?> map) {
-            return map.comparator() == null && areEqualByBytes(key, true);
+            return map.comparator() == null && areEqualByBytes(key, /* sorted= */ true);
         } else if (collection instanceof TreeSet<?> set) {
-            return set.comparator() == null && areEqualByBytes(key, true);
+            return set.comparator() == null && areEqualByBytes(key, /* sorted= */ true);
         }
-        return areEqualByBytes(key, false);
+        return areEqualByBytes(key, /* sorted= */ false);
     }
 
     @Internal
     public static boolean haveSameBytes(@Nullable Object key, @Nullable Object other) {
-        return areEqualByBytes(key, false) && Objects.equals(key, other);
+        return areEqualByBytes(key, /* sorted= */ false) && Objects.equals(key, other);
     }
 
     /**
@@ -144,7 +148,7 @@ public final class Keys {
             return true;
         }
         Class<?> type = key.getClass();
-        return VALUES.contains(type) || (!sorted && isEqualByBytes(type));
+        return EQUAL_BY_BYTES.contains(type) || (!sorted && isEqualByBytes(type));
     }
 
     /**
@@ -152,14 +156,16 @@ public final class Keys {
      * {@code BigDecimal}, although its natural order treats 1.0 and 1.00 as equal.
      */
     private static boolean isEqualByBytes(Class<?> type) {
-        return VALUES.contains(type) || type == BigDecimal.class || (type.isRecord() && RECORDS.get(type));
+        return EQUAL_BY_BYTES.contains(type)
+                || type == BigDecimal.class
+                || (type.isRecord() && IS_RECORD_EQUAL_BY_BYTES.get(type));
     }
 
     /**
      * Returns whether a record has the compiler-generated {@code equals}. That method is final, a modifier that is
      * redundant in a record and so is not written by hand.
      */
-    private static boolean hasOwnEquals(Class<?> type) {
+    private static boolean hasGeneratedEquals(Class<?> type) {
         try {
             Method equals = type.getMethod("equals", Object.class);
             return equals.getDeclaringClass() == type && Modifier.isFinal(equals.getModifiers());

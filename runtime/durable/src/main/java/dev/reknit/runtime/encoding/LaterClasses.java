@@ -27,14 +27,14 @@ public final class LaterClasses {
     }
 
     /** Installs the judge that decides on classes that are not on any allowlist. Called by the agent. */
-    public static void ask(Judge whom) {
-        judge = whom;
+    public static void ask(Judge installed) {
+        judge = installed;
     }
 
     /** Loads a class that is on no allowlist. Returns null if the class is missing, or no judge allows it. */
     static @Nullable Class<?> find(@Nullable ClassLoader loader, String name, Set<String> allowed) {
-        Judge whom = judge;
-        if (whom == null || loader == null || !whom.mayBeMade(loader, name, allowed)) {
+        Judge installed = judge;
+        if (installed == null || loader == null || !installed.mayBeMade(loader, name, allowed)) {
             return null;
         }
         try {

@@ -39,15 +39,18 @@ import org.jspecify.annotations.Nullable;
  * mutable JDK objects, and objects that unwoven code may write. The {@linkplain dev.reknit.runtime.durable terms} owner
  * and sharer apply to objects that several tables have numbered.
  *
- * <p>The caller holds the graph's lock. Only the keeper may be notified from any thread.
+ * <p>The table also detects the changes of compared objects, by a <i>fingerprint</i>: a hash of an object's encoding.
+ * The caller holds the lock of the state, which is called the <i>graph</i> here. Only the keeper may be notified from
+ * any thread.
  *
  * @hidden Internal; not part of the API.
  */
 public final class ObjectTable extends Numbers {
     private final TableKeeper keeper;
-    private final ComparedObjects others = new ComparedObjects();
+    private final ComparedObjects compared = new ComparedObjects();
     private final ClassTable classes = new ClassTable();
     private final TrialEncoding trial = new TrialEncoding(this);
+    /** What is stored of each large object, so that only its changes, the <i>edits</i>, need to be written. */
     private final EditHistories histories = new EditHistories(this);
 
     /** The numbers of the objects that are saved, or are being saved. */
@@ -64,8 +67,8 @@ public final class ObjectTable extends Numbers {
     /** The number of classes that every reader of the next commit already knows. */
     private int classesInLog;
 
-    /** Whether {@link #others} contains a {@link Marked} object. */
-    private boolean hasMarkedOthers;
+    /** Whether {@link #compared} contains a {@link Marked} object. */
+    private boolean comparesMarkedObjects;
 
     /** The newly numbered objects that other graphs may still contain. */
     private List<Marked> foreign = new ArrayList<>(0);
@@ -105,7 +108,7 @@ public final class ObjectTable extends Numbers {
         @Internal
         default void numbered(Object part) {}
 
-        /** As {@link Keeper#reordered}. Called with the lock of the graph held. */
+        /** Called, with the graph's lock held, when a rollback has changed the iteration order of a hash table. */
         default void reordered(Object table) {}
 
         /** Called after a call on another object has ended and rolled back its writes. May block. */
@@ -116,7 +119,7 @@ public final class ObjectTable extends Numbers {
             written(part);
         }
 
-        /** Returns whether the graph exchanges objects with others. */
+        /** Returns whether objects may move between this graph and others, and so change their owner. */
         default boolean allowsTakeover() {
             return false;
         }
@@ -146,7 +149,7 @@ public final class ObjectTable extends Numbers {
     public static ObjectTable lookingOn() {
         ObjectTable table = new ObjectTable();
         table.isReadOnly = true;
-        table.hasMarkedOthers = true;
+        table.comparesMarkedObjects = true;
         return table;
     }
 
@@ -267,11 +270,12 @@ public final class ObjectTable extends Numbers {
     public long number(Object object) {
         if (object instanceof Marked marked) {
             long number = keeper.number(marked);
-            return number != 0 || !hasMarkedOthers ? number : others.find(object);
+            return number != 0 || !comparesMarkedObjects ? number : compared.find(object);
         }
-        return others.find(object);
+        return compared.find(object);
     }
 
+    /** Returns the number of a saved object; 0 for an unsaved one, which the encoding must then write. */
     @Override
     @Internal
     public long find(Object object) {
@@ -348,8 +352,8 @@ public final class ObjectTable extends Numbers {
     @Internal
     public void put(Object object, long number) {
         if (isReadOnly || !(object instanceof Marked marked && claim(marked, number) && reportsWrites(object))) {
-            others.put(object, number);
-            hasMarkedOthers |= object instanceof Marked;
+            compared.put(object, number);
+            comparesMarkedObjects |= object instanceof Marked;
             if (!(object instanceof Marked)) {
                 keeper.listener.numbered(object);
             }
@@ -376,14 +380,15 @@ public final class ObjectTable extends Numbers {
         if (object.getClass() == lastReportingClass) {
             return true;
         }
-        boolean is = object instanceof Marked && !CopyRules.isCopied(object);
-        lastReportingClass = is ? object.getClass() : lastReportingClass;
-        return is;
+        boolean reports = object instanceof Marked && !CopyRules.isCopied(object);
+        lastReportingClass = reports ? object.getClass() : lastReportingClass;
+        return reports;
     }
 
     /** Re-arms write reporting for a numbered object. */
     @Internal
     public void watch(Object object, long number) {
+        // The sign bit of a mark is its watched flag, which keep sets.
         if (object instanceof Marked marked && marked.reknit$mark() >= 0 && keeper.number(marked) == number) {
             boolean unused = keeper.keep(marked, number);
         } else if (!isReadOnly && object instanceof Marked marked && Keeper.isShared(marked)) {
@@ -399,7 +404,7 @@ public final class ObjectTable extends Numbers {
 
     /** Marks all objects as unsaved, for a full checkpoint. They keep their numbers. */
     public void beginAnew() {
-        histories.setAside();
+        histories.setAside(); // The full encoding takes over those of the objects that it reaches.
         classesInLog = 0;
         saved = new NumberSet();
         fingerprints = new Fingerprints();
@@ -477,12 +482,12 @@ public final class ObjectTable extends Numbers {
      * @return whether strong references remain
      */
     public boolean letGo(int max) {
-        return others.weaken(max);
+        return compared.weaken(max);
     }
 
     /** Returns whether any object must be compared to detect its changes. */
     public boolean compares() {
-        return others.places() > 0 || keeper.hasCounted();
+        return compared.places() > 0 || keeper.hasCounted();
     }
 
     /**
@@ -492,13 +497,14 @@ public final class ObjectTable extends Numbers {
      * @param changed receives the objects that differ from their last fingerprint
      */
     public void compare(Predicate<Object> known, Consumer<Object> changed) {
+        // Concurrent maps can change through their key sets, which only a KeyCount detects.
         keeper.compareCounted(changed);
-        others.compare(trial, known, changed);
+        compared.compare(trial, known, changed);
     }
 
     /** Notes that elements of an array were written, without reading it. Returns false if the array is unknown. */
     public boolean outdate(Object array) {
-        return others.outdate(array);
+        return compared.outdate(array);
     }
 
     /**
@@ -506,12 +512,12 @@ public final class ObjectTable extends Numbers {
      * ones may have changed unnoticed.
      */
     public void takeOutdated(Consumer<Object> to) {
-        others.takeOutdated(trial, to);
+        compared.takeOutdated(trial, to);
     }
 
     /** Takes the first fingerprint of the objects that have none yet. */
     public void lookAtNew() {
-        others.fingerprintNew(trial);
+        compared.fingerprintNew(trial);
     }
 
     /**
@@ -524,7 +530,7 @@ public final class ObjectTable extends Numbers {
         if (reportsWrites(object) || !ComparedObjects.isCompared(object)) {
             return (KeyCount.isKept(object) && KeyCount.takeChanged(object)) || otherwise;
         }
-        return others.isChanged(trial, object, otherwise);
+        return compared.isChanged(trial, object, otherwise);
     }
 
     /** Returns the number of a saved object, and records that the journal refers to it; 0 for an unsaved object. */
@@ -542,7 +548,7 @@ public final class ObjectTable extends Numbers {
      * objects.
      */
     public void forEachCompared(Object holder, Consumer<Object> to) {
-        if (!isOfAnother(holder)) {
+        if (!isOtherDurableObject(holder)) {
             trial.forEachHeld(holder, each -> {
                 if (each instanceof Record || (!reportsWrites(each) && ComparedObjects.isCompared(each))) {
                     to.accept(each);
@@ -551,7 +557,7 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    private boolean isOfAnother(Object object) {
+    private boolean isOtherDurableObject(Object object) {
         return SaveableSerializer.isOwner(object) && !isKnown(object);
     }
 
@@ -563,7 +569,7 @@ public final class ObjectTable extends Numbers {
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();
         boolean changes = !type.kind().inline && (!type.isFixed() || serializer.shown(object) != null);
-        return changes && !reportsWrites(object) && !isOfAnother(object);
+        return changes && !reportsWrites(object) && !isOtherDurableObject(object);
     }
 
     /** Returns a fingerprint of an object that does not depend on object numbers; 0 if the object cannot be saved. */
@@ -594,21 +600,21 @@ public final class ObjectTable extends Numbers {
 
     /** Like {@link #compare}, before a call. An object that cannot be saved counts as unchanged. */
     public void compareBeforeCall(Consumer<Object> changed) {
-        others.compareBeforeCall(trial, changed);
+        compared.compareBeforeCall(trial, changed);
     }
 
     /**
-     * Compares the objects at some positions, and returns the number of positions below them. Positions only decrease, so
-     * descending ranges miss no object.
+     * Compares the objects at some positions, and returns the number of positions below them. Positions only decrease,
+     * so descending ranges miss no object.
      */
     @Internal
     public int compareRange(int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
-        return others.compareRange(trial, from, to, skipped, changed);
+        return compared.compareRange(trial, from, to, skipped, changed);
     }
 
     /** Returns whether the compared objects are few and small enough to compare them on every call. */
     public boolean comparesLittle() {
-        return others.isSmall() && keeper.listener.allowsFallbacks();
+        return compared.isSmall() && keeper.listener.allowsFallbacks();
     }
 
     /** Returns the scratch encoder that compares objects with their saved bytes. */
@@ -638,7 +644,7 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Stores the fingerprint of the object that the {@link #trial} has just encoded, for the next comparison. */
-    void looked(Object object) {
+    void storeFingerprint(Object object) {
         long number = wovenNumber(object);
         if (number != 0) {
             if (saved.has(number)) {
@@ -646,9 +652,9 @@ public final class ObjectTable extends Numbers {
             }
             return;
         }
-        int place = others.place(object);
+        int place = compared.place(object);
         if (place >= 0) {
-            others.fingerprint(place, trial.print());
+            compared.fingerprint(place, trial.print());
         }
     }
 }

@@ -23,18 +23,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ParameterTypes {
     /** The types of a method without generic parameters. */
-    public static final ParameterTypes NONE = new ParameterTypes(List.of(), true);
+    public static final ParameterTypes NONE = new ParameterTypes(List.of(), /* rejectsMismatch= */ true);
 
+    /** A parameter with a generic type: its index, its description for messages, and that type. */
     private record Generic(int place, Variable variable, ResolvedType type) {}
 
     private final List<Generic> generic;
 
     /** Whether an argument that cannot be converted is rejected. Otherwise it is left unchanged. */
-    private final boolean refuses;
+    private final boolean rejectsMismatch;
 
-    private ParameterTypes(List<Generic> generic, boolean refuses) {
+    private ParameterTypes(List<Generic> generic, boolean rejectsMismatch) {
         this.generic = generic;
-        this.refuses = refuses;
+        this.rejectsMismatch = rejectsMismatch;
     }
 
     /** Returns the parameter types of a method, resolved for a class that declares or inherits it. */
@@ -53,7 +54,7 @@ public final class ParameterTypes {
         } catch (TypeNotPresentException | MalformedParameterizedTypeException | LinkageError missing) {
             return NONE; // A method can run even if classes that appear only in its type arguments are missing.
         }
-        return new ParameterTypes(List.copyOf(generic), true);
+        return new ParameterTypes(List.copyOf(generic), /* rejectsMismatch= */ true);
     }
 
     /** Returns the types as they are stored in the journal; empty if there are none. */
@@ -94,7 +95,7 @@ public final class ParameterTypes {
             TypeArguments.check(parameter.variable(), parameter.type(), now);
             return now;
         } catch (StateReadException ofOtherTypes) {
-            if (refuses) {
+            if (rejectsMismatch) {
                 throw ofOtherTypes;
             }
             return given;

@@ -25,9 +25,12 @@ public final class SecondLook {
     private final List<Object> objects;
     private List<byte[]> records = List.of();
     private final List<WrittenKeys> keys;
+    /** The objects of which only the changes (edits) were written, each with its full encoding if one was made. */
     private final Map<Object, byte @Nullable []> edited;
-    private int object;
-    private int record;
+
+    private int objectIndex;
+    private int recordIndex;
+    /** The current record. Each <i>entry</i> in it has an object's number, its class, a length and the bytes. */
     private ByteInput in = new ByteInput(new byte[0], 0, 0);
 
     /**
@@ -53,14 +56,14 @@ public final class SecondLook {
         if (records != written) {
             records = written;
         }
-        object = 0;
-        record = 0;
+        objectIndex = 0;
+        recordIndex = 0;
         in.end = 0;
     }
 
     /** Returns whether all objects have been verified. */
     public boolean isDone() {
-        return object == objects.size();
+        return objectIndex == objects.size();
     }
 
     /**
@@ -84,11 +87,12 @@ public final class SecondLook {
      */
     public void goOn(long bytes, Predicate<Object> known, Consumer<Object> changed) {
         for (long left = bytes; left > 0 && !isDone(); ) {
-            Object next = objects.get(object++);
-            boolean passed = known.test(next);
-            long length =
-                    !edited.isEmpty() && edited.containsKey(next) ? compareEdited(next, passed) : compare(next, passed);
-            if (length < 0 && !passed) {
+            Object next = objects.get(objectIndex++);
+            boolean isSkipped = known.test(next);
+            long length = !edited.isEmpty() && edited.containsKey(next)
+                    ? compareEdited(next, isSkipped)
+                    : compare(next, isSkipped);
+            if (length < 0 && !isSkipped) {
                 changed.accept(next);
             }
             left -= Math.abs(length) + 1;
@@ -98,54 +102,55 @@ public final class SecondLook {
     /**
      * Compares an object with the next entry. Returns the number of bytes compared, or a negative value if they differ.
      */
-    private long compare(Object next, boolean passed) {
-        int type = begin();
+    private long compare(Object next, boolean isSkipped) {
+        int type = nextEntry();
+        // Entries with changes are verified by lookAtKeys and compareEdited.
         while (type == DescriptorTable.CHANGES) {
-            pass();
-            type = begin();
+            skipEntry();
+            type = nextEntry();
         }
         TrialEncoding trial = table.trial();
-        boolean same = !passed && trial.write(next);
+        boolean same = !isSkipped && trial.write(next);
         int compared = 0;
         do {
             int length = in.count();
             int from = in.skip(length);
             same = same && trial.hasAt(compared, in.bytes, from, from + length);
             compared += length;
-        } while (goesOn());
+        } while (enterContinuation());
         same = same && compared == trial.length();
-        if (!passed) {
-            table.looked(next);
+        if (!isSkipped) {
+            table.storeFingerprint(next);
         }
         return same ? compared : -1L - compared;
     }
 
-    /** Like {@link #compare}, for an object that was written as edits. A recorder detects concurrent writes itself. */
-    private long compareEdited(Object next, boolean passed) {
+    /** Like {@link #compare}, for an object that was written as edits. */
+    private long compareEdited(Object next, boolean isSkipped) {
         byte[] body = edited.remove(next);
-        if (!passed
+        if (!isSkipped
                 && next instanceof Saveable
                 && table.histories().get(table.number(next)) instanceof FieldHistory fields) {
-            // If the object has a fingerprint, an audit compares its fields with that fingerprint. Otherwise take a
-            // current fingerprint now.
+            // An Audit, the later search for writes by reflection, examines only objects that have a fingerprint.
             if (!table.fingerprints().has(fields.number) && table.trial().write(next)) {
-                table.looked(next);
+                table.storeFingerprint(next);
             }
             return table.histories().matches(next, fields) ? 0 : -1;
         }
-        if (body == null || passed) {
+        // Without a body, the edits came from a SpliceRecorder, which detects concurrent writes itself.
+        if (body == null || isSkipped) {
             return 0;
         }
         TrialEncoding trial = table.trial();
         boolean same = trial.write(next) && trial.length() == body.length && trial.hasAt(0, body, 0, body.length);
-        table.looked(next);
+        table.storeFingerprint(next);
         return same ? body.length : -1L - body.length;
     }
 
     /** Moves to the next entry, and returns the number of its class. */
-    private int begin() {
+    private int nextEntry() {
         while (in.atEnd()) {
-            byte[] bytes = records.get(record++);
+            byte[] bytes = records.get(recordIndex++);
             in.bytes = bytes;
             in.at = 0;
             in.end = bytes.length;
@@ -154,24 +159,24 @@ public final class SecondLook {
         return in.count();
     }
 
-    private void pass() {
+    private void skipEntry() {
         int unused = in.skip(in.count());
     }
 
     /**
      * Moves to the continuation of the current object, if there is one. A continuation is always first in its record.
      */
-    private boolean goesOn() {
-        if (!in.atEnd() || record == records.size()) {
+    private boolean enterContinuation() {
+        if (!in.atEnd() || recordIndex == records.size()) {
             return false;
         }
-        byte[] bytes = records.get(record);
+        byte[] bytes = records.get(recordIndex);
         ByteInput next = new ByteInput(bytes, 0, bytes.length);
         long unused = next.number();
         if (next.count() != DescriptorTable.MORE) {
             return false;
         }
-        record++;
+        recordIndex++;
         in = next;
         return true;
     }

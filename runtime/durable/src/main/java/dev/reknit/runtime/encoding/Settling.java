@@ -44,7 +44,7 @@ public final class Settling {
     };
 
     private final GenericFields generics;
-    private final List<Method> methods = new ArrayList<>();
+    private final List<Method> callbacks = new ArrayList<>();
 
     private Settling(Class<?> type) {
         generics = new GenericFields(type);
@@ -53,7 +53,7 @@ public final class Settling {
             for (Method method : each.getDeclaredMethods()) {
                 if (!each.isRecord() && method.isAnnotationPresent(AfterRecovery.class) && isNotOverridden(method)) {
                     method.setAccessible(true);
-                    methods.add(0, method);
+                    callbacks.add(0, method); // Those of superclasses run first.
                 }
             }
         }
@@ -81,7 +81,7 @@ public final class Settling {
      */
     private boolean isNotOverridden(Method method) {
         return Modifier.isPrivate(method.getModifiers())
-                || methods.stream()
+                || callbacks.stream()
                         .noneMatch(each ->
                                 each.getName().equals(method.getName()) && !Modifier.isPrivate(each.getModifiers()));
     }
@@ -94,7 +94,7 @@ public final class Settling {
     /** Returns whether the class has {@link AfterRecovery} methods. */
     @Internal
     public boolean hasCallbacks() {
-        return !methods.isEmpty();
+        return !callbacks.isEmpty();
     }
 
     /**
@@ -111,7 +111,7 @@ public final class Settling {
 
     /** Calls the {@link AfterRecovery} methods of an object. */
     public static void recovered(Object object) {
-        for (Method each : of(object.getClass()).methods) {
+        for (Method each : of(object.getClass()).callbacks) {
             try {
                 Object unused = each.invoke(object);
             } catch (InvocationTargetException thrown) {

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class StateChanges implements StoredGraph.Observer {
     private final StateTree tree;
     private final StoredGraph stored;
-    private final int oldSlots;
+    private final int oldObjectCount;
     private final List<Change> changes = new ArrayList<>();
 
     /** The earlier contents of the objects that are compared at the end. */
     private final Map<Long, StateNode> replaced = new LinkedHashMap<>();
 
-    /** The slot of the current entry. */
+    /** The object that the current entry changes, as its index in {@link #stored}. New objects come last. */
     private int slot;
 
     /** The kinds of change. */
@@ -58,7 +58,7 @@ public final class StateChanges implements StoredGraph.Observer {
     private StateChanges(StateTree tree) {
         this.tree = tree;
         this.stored = tree.stored();
-        this.oldSlots = stored.slots().count();
+        this.oldObjectCount = stored.slots().count();
     }
 
     /**
@@ -78,6 +78,7 @@ public final class StateChanges implements StoredGraph.Observer {
         return found.changes;
     }
 
+    /** Receives the stored bytes of one object or its changes, before the tree applies them. */
     @Internal
     @Override
     public void entry(int entrySlot, int type, ByteInput in) {
@@ -86,9 +87,11 @@ public final class StateChanges implements StoredGraph.Observer {
             return;
         }
         byte kind = in.bytes[in.at];
+        // A whole object, or its changed fields, is compared at the end. Edits of a collection arrive in splice.
         if (type != DescriptorTable.CHANGES || kind == EditEntries.FIELDS) {
             replaced.put(number(), tree.node(number()));
         } else if (kind < EditEntries.EDITS || kind == EditEntries.STORED_KEYS) {
+            // Changes by key. Only STORED_KEYS is a prefix; a 0 or 1 already belongs to the first key.
             in.at += kind == EditEntries.STORED_KEYS ? 1 : 0;
             readKeys(in);
         }
@@ -96,9 +99,9 @@ public final class StateChanges implements StoredGraph.Observer {
 
     private void readKeys(ByteInput in) {
         while (!in.atEnd()) {
-            boolean there = in.bool();
+            boolean isPresent = in.bool();
             StateNode key = tree.value('L', in);
-            if (!there) {
+            if (!isPresent) {
                 changes.add(new Change(number(), Operation.REMOVE, key, null, null));
             } else if (type().contents() == Contents.ENTRIES) {
                 changes.add(new Change(number(), Operation.SET, key, null, tree.value('L', in)));
@@ -108,6 +111,7 @@ public final class StateChanges implements StoredGraph.Observer {
         }
     }
 
+    /** Receives one edit of the current collection: the elements removed and inserted at an index. */
     @Internal
     @Override
     public void splice(int index, ByteInput removed, ByteInput added) {
@@ -130,7 +134,7 @@ public final class StateChanges implements StoredGraph.Observer {
     }
 
     private boolean isSkipped() {
-        return slot >= oldSlots || replaced.containsKey(number());
+        return slot >= oldObjectCount || replaced.containsKey(number());
     }
 
     private long number() {
@@ -179,6 +183,7 @@ public final class StateChanges implements StoredGraph.Observer {
             compare(object, byValue(before), byValue(after), Operation.ADD);
             return;
         }
+        // Skip the common prefix and suffix.
         int oldEnd = before.size();
         int end = after.size();
         int from = 0;

@@ -51,14 +51,17 @@ public record StateHash(long value, Map<String, Integer> classes) {
         private final StoredGraph stored = tree.stored();
         private final Map<String, Integer> classes = new HashMap<>();
 
-        /** The hashes of the previous round, by slot. */
+        /** The hashes of the previous round, by the index (slot) of each object in {@link #stored}. */
         private long[] hashes = new long[0];
 
         private final Set<String> notes;
         private final Set<Long> comparatorNames = new HashSet<>();
 
-        /** Whether a collection may name its field or a constant, depending on when each process has saved it. */
-        private boolean ignoresNames;
+        /**
+         * Whether the names under which comparators are saved are left out. The same comparator may be named after a
+         * field or a constant, depending on when each process has saved it.
+         */
+        private boolean ignoresComparatorNames;
 
         /** Creates an empty builder. It ignores the fields that the writer only preserves for other versions. */
         public Builder(FieldNotes notes) {
@@ -72,7 +75,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
 
         /** Returns the hash of all objects. */
         public StateHash build() {
-            ignoresNames = stored.classes().stream()
+            ignoresComparatorNames = stored.classes().stream()
                     .anyMatch(each -> each.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)
                             && each.descriptor.equals(ConstructorValues.WITH_FALLBACK.descriptor()));
             hashes = new long[stored.slots().count()];
@@ -80,17 +83,19 @@ public record StateHash(long value, Map<String, Integer> classes) {
                 long[] next = hashes.clone();
                 for (int slot = 0; slot < next.length; slot++) {
                     if (Form.of(stored.typeOf(slot).descriptor) != null) {
-                        next[slot] = ofForm(
+                        next[slot] = ofSerializedForm(
                                 ((StateNode.Elements) tree.node(stored.slots().number(slot))).elements());
                     } else if (stored.typeOf(slot).descriptor.contents().size == 0) {
-                        next[slot] = of(tree.node(stored.slots().number(slot)));
+                        next[slot] = hash(tree.node(stored.slots().number(slot)));
                     } else if (round == 0) {
+                        // Primitive elements refer to no object, so one round is enough.
                         next[slot] = ofPrimitives(slot);
                     }
                 }
                 hashes = next;
             }
-            ignoresNames = false;
+            ignoresComparatorNames = false;
+            // Counting equal hashes once makes a shared object and its equal copies hash alike.
             return new StateHash(Arrays.stream(hashes).distinct().sum(), Map.copyOf(classes));
         }
 
@@ -105,7 +110,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
 
         private long finalValues(StateNode node, Set<Long> visited, int depth) {
             if (!(node instanceof StateNode.Reference reference)) {
-                return of(node);
+                return hash(node);
             } else if (depth > MAX_FINAL_DEPTH || !visited.add(reference.number())) {
                 return 0;
             }
@@ -131,11 +136,11 @@ public record StateHash(long value, Map<String, Integer> classes) {
          * Hashes a serialized form regardless of order, because a library's hash table writes its entries in an order
          * that depends on its history.
          */
-        private long ofForm(List<StateNode> contents) {
+        private long ofSerializedForm(List<StateNode> contents) {
             String bytes = String.valueOf(((StateNode.Value) contents.get(0)).value());
             return pair(
                     bytes.chars().mapToLong(each -> Digest.mix(1, each)).sum(),
-                    contents.stream().skip(1).mapToLong(this::of).sum());
+                    contents.stream().skip(1).mapToLong(this::hash).sum());
         }
 
         private long ofPrimitives(int slot) {
@@ -151,31 +156,31 @@ public record StateHash(long value, Map<String, Integer> classes) {
             }
         }
 
-        private long of(StateNode node) {
+        private long hash(StateNode node) {
             if (node instanceof StateNode.Reference reference) {
                 return hashes[stored.slot(reference.number())];
             } else if (node instanceof StateNode.Fields object) {
                 if (!notes.isEmpty()) {
                     object.fields().keySet().removeIf(each -> notes.contains(object.type() + '.' + each));
                 }
-                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE) && comparatorNames.add(of(object.fields()))) {
+                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE) && comparatorNames.add(hash(object.fields()))) {
                     // Processes may know one comparator by different names. Their hashes are then not comparable.
                     classes.put(object.type(), comparatorNames.hashCode());
                 }
-                if (ignoresNames && object.type().equals(Descriptor.CONSTRUCTOR_VALUE)) {
+                if (ignoresComparatorNames && object.type().equals(Descriptor.CONSTRUCTOR_VALUE)) {
                     return 1;
                 }
                 classes.computeIfAbsent(
                         object.type(), any -> object.fields().keySet().hashCode());
-                return Digest.mix(object.type().hashCode(), of(object.fields()));
+                return Digest.mix(object.type().hashCode(), hash(object.fields()));
             } else if (node instanceof StateNode.Elements many) {
                 boolean ordered = isLinked(many.type())
                         || !(many.type().contains("Set") || many.type().contains("Priority"));
-                return fold(of(many.fields()), many.elements().stream().mapToLong(this::of), ordered);
+                return fold(hash(many.fields()), many.elements().stream().mapToLong(this::hash), ordered);
             } else if (node instanceof StateNode.Entries map) {
                 LongStream entries = map.entries().entrySet().stream()
-                        .mapToLong(each -> pair(of(each.getKey()), of(each.getValue())));
-                return fold(of(map.fields()), entries, isLinked(map.type()));
+                        .mapToLong(each -> pair(hash(each.getKey()), hash(each.getValue())));
+                return fold(hash(map.fields()), entries, isLinked(map.type()));
             }
             StateNode.Value plain = (StateNode.Value) node;
             boolean isConstant = !plain.type().equals("String")
@@ -184,9 +189,9 @@ public record StateHash(long value, Map<String, Integer> classes) {
             return isConstant ? 1 : Digest.mix(1, Digest.of(plain.value()));
         }
 
-        private long of(Map<String, StateNode> fields) {
+        private long hash(Map<String, StateNode> fields) {
             return fields.entrySet().stream()
-                    .mapToLong(each -> pair(each.getKey().hashCode(), of(each.getValue())))
+                    .mapToLong(each -> pair(each.getKey().hashCode(), hash(each.getValue())))
                     .sum();
         }
 

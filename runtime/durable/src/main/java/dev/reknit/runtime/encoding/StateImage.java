@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateImage {
     private final StateTypes types;
-    private final List<Part> parts = new ArrayList<>();
-    private long root;
-    private long values;
+    private final List<Part> records = new ArrayList<>();
+    private long rootNumber;
+    private long valuesNumber;
 
+    /** One record of the checkpoint, as a {@link RecordSink} receives it. */
     private record Part(int type, ByteBuffer bytes) {}
 
     private StateImage(StateTypes types) {
@@ -43,17 +44,17 @@ public final class StateImage {
         GraphEncoding encoding = encoding(
                 types,
                 (type, bytes, length) ->
-                        image.parts.add(new Part(type, ByteBuffer.wrap(Arrays.copyOf(bytes, length)))));
-        image.root = encoding.root(self);
-        image.values = encoding.root(values);
+                        image.records.add(new Part(type, ByteBuffer.wrap(Arrays.copyOf(bytes, length)))));
+        image.rootNumber = encoding.root(self);
+        image.valuesNumber = encoding.root(values);
         encoding.finish();
         return image;
     }
 
     private static GraphEncoding encoding(StateTypes types, RecordSink sink) {
-        ObjectTable table = ObjectTable.lookingOn();
+        ObjectTable table = ObjectTable.lookingOn(); // Leaves the marks of the objects unchanged.
         table.allow(types);
-        return new GraphEncoding(table, sink, true);
+        return new GraphEncoding(table, sink, /* whole= */ true);
     }
 
     /** Returns a mutable object that both states contain, or null if there is none. */
@@ -81,7 +82,7 @@ public final class StateImage {
         }
         return described.kind() == Kind.OBJECT
                 ? described.finals() < described.fields().size()
-                : serializer.fillsLater();
+                : serializer.fillsLater(); // True if contents can be added after creation.
     }
 
     /**
@@ -92,18 +93,18 @@ public final class StateImage {
      */
     public @Nullable Object[] fill(Object self) {
         GraphDecoding decoding = new GraphDecoding(types);
-        parts.forEach(each -> decoding.record(each.type, each.bytes.array()));
-        decoding.fill(self, root);
-        return (Object[]) decoding.read(values);
+        records.forEach(each -> decoding.record(each.type, each.bytes.array()));
+        decoding.fill(self, rootNumber);
+        return (Object[]) decoding.read(valuesNumber);
     }
 
     /** Returns the size of the image in bytes. */
     public long bytes() {
-        return parts.stream().mapToLong(each -> each.bytes.capacity()).sum();
+        return records.stream().mapToLong(each -> each.bytes.capacity()).sum();
     }
 
     /** Returns whether another image has the same bytes. Equal states may differ through the order of hash tables. */
     public boolean isSame(StateImage other) {
-        return parts.equals(other.parts);
+        return records.equals(other.records);
     }
 }

@@ -28,7 +28,9 @@ import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the values that a {@link StateWriter} wrote, in the current field order of the reading class. Not thread-safe.
+ * Reads the values that a {@link StateWriter} wrote, in the current field order of the reading class. An object is
+ * stored as its final fields, its other fields, and then its <i>contents</i>: elements or map entries. The {@code
+ * mustWait} methods decide whether the contents are deferred until other objects are complete. Not thread-safe.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -47,20 +49,20 @@ public final class StateReader extends ByteInput {
     /** Maps the stored fields to the current ones if the class has changed; null otherwise. */
     private @Nullable ChangedFields changed;
 
-    /** The slot of the object under construction; -1 for none. */
+    /** The index (slot) of the object under construction among the stored objects; -1 for none. */
     private int slot = -1;
 
     private int depth;
-    private boolean waiting;
+    private boolean isDeferred;
 
-    /** Null until a map with changes by key is read. */
+    /** The map values that later changes replace; null until a map with changes by key is read. */
     private @Nullable SupersededValues superseded;
 
-    /** Null until an ambiguous name of a comparator is read. */
+    /** Checks the order of sorted collections; null until an ambiguous name of a comparator is read. */
     private @Nullable SavedOrders orders;
 
     /** The argument and the result of the last {@link #reverse}. */
-    private List<Comparator<?>> reversal = List.of();
+    private List<Comparator<?>> lastReversal = List.of();
 
     @Internal
     public StateReader(ReadContext graph) {
@@ -83,6 +85,7 @@ public final class StateReader extends ByteInput {
         return new Place(bytes, at, end, stored, changed, slot);
     }
 
+    /** Moves to the bytes of another object, until {@link #goBack}. */
     @Internal
     public void enter(byte[] part, int from, int to, int slotOfObject) {
         bytes = part;
@@ -172,10 +175,11 @@ public final class StateReader extends ByteInput {
     /** As {@link #mustWait}, for contents that are read all at once. */
     @Internal
     public boolean mustWaitForAll() {
-        waiting |= graph.defersContents() && refersToObjects();
-        return waiting;
+        isDeferred |= graph.defersContents() && refersToObjects();
+        return isDeferred;
     }
 
+    /** Returns whether the class of the current object has changed since it was stored. */
     @Internal
     public boolean isMapped() {
         return changed != null;
@@ -236,10 +240,12 @@ public final class StateReader extends ByteInput {
         if (order == null) {
             return Collections.reverseOrder();
         }
-        reversal = List.of(
+        lastReversal = List.of(
                 order,
-                !reversal.isEmpty() && reversal.get(1) == order ? reversal.get(0) : Collections.reverseOrder(order));
-        return reversal.get(1);
+                !lastReversal.isEmpty() && lastReversal.get(1) == order
+                        ? lastReversal.get(0)
+                        : Collections.reverseOrder(order));
+        return lastReversal.get(1);
     }
 
     void checkOrders() {
@@ -281,18 +287,18 @@ public final class StateReader extends ByteInput {
     /**
      * Reads the reference of a final field, and restores the saved contents into the field's existing object.
      *
-     * @param there the value of the field
+     * @param existing the value of the field
      */
-    public void refill(@Nullable Object there) {
+    public void refill(@Nullable Object existing) {
         if (changed != null && !changed.goToNext(this)) {
             return;
         }
         if (at < end
                 && bytes[at] == Tag.OBJECT
-                && graph.claim(slot, there)
-                && !graph.isReplaced(new ByteInput(bytes, at + 1, end).number(), there)) {
+                && graph.claim(slot, existing)
+                && !graph.isReplaced(new ByteInput(bytes, at + 1, end).number(), existing)) {
             at++;
-            graph.refill(number(), there);
+            graph.refill(number(), existing);
         } else {
             graph.stored().scan().skip('L', this, null);
         }
@@ -328,7 +334,7 @@ public final class StateReader extends ByteInput {
     @Internal
     public void reset() {
         depth = 0;
-        waiting = false;
+        isDeferred = false;
         changed = null;
         slot = -1;
     }
@@ -405,6 +411,7 @@ public final class StateReader extends ByteInput {
         depth++;
         begin(type);
         Object made = serializer.make(this);
+        // Removed fields may hold objects of classes that no longer exist.
         boolean lenient = graph.lenient(true);
         keepUnknown(made);
         graph.lenient(lenient);
@@ -430,13 +437,13 @@ public final class StateReader extends ByteInput {
         graph.finishPartsOf(slot);
     }
 
-    /** Calls {@link ReadContext#mergedKeys} for the collection under construction. */
+    /** Notes that the immutable set or map under construction has treated saved keys as equal. */
     @Internal
     public void mergedKeys(String collection) {
         graph.mergedKeys(slot, collection);
     }
 
-    /** Calls {@link ReadContext#foundEager} for the record under construction. */
+    /** Notes that the constructor of the current record uses its components. Returns true the first time. */
     @Internal
     public boolean foundEager() {
         return graph.foundEager(slot);
@@ -491,9 +498,9 @@ public final class StateReader extends ByteInput {
     @Internal
     public boolean mustWait() {
         if (graph.defersContents() && bytes[at] == Tag.OBJECT) {
-            waiting = true;
+            isDeferred = true;
         }
-        return waiting;
+        return isDeferred;
     }
 
     /**
@@ -502,8 +509,8 @@ public final class StateReader extends ByteInput {
      */
     @Internal
     public boolean mustWaitForComparator(Object collection) {
-        waiting |= graph.defersContents() && !atEnd() && comparator(collection) != null;
-        return waiting;
+        isDeferred |= graph.defersContents() && !atEnd() && comparator(collection) != null;
+        return isDeferred;
     }
 
     /** Returns the comparator of a sorted collection or priority queue; null for any other object. */
@@ -525,15 +532,16 @@ public final class StateReader extends ByteInput {
     @Internal
     public boolean mustWaitForChanges(Descriptor type) {
         if (graph.defersContents()) {
-            graph.stored().scan().keys(type, true, new ByteInput(bytes, at, end), number -> waiting = true);
+            graph.stored().scan().keys(type, true, new ByteInput(bytes, at, end), number -> isDeferred = true);
         }
-        return waiting;
+        return isDeferred;
     }
 
+    /** Returns whether a {@code mustWait} method has deferred the contents, and resets that flag. */
     @Internal
     public boolean takeWaiting() {
-        boolean was = waiting;
-        waiting = false;
+        boolean was = isDeferred;
+        isDeferred = false;
         return was;
     }
 

@@ -26,14 +26,14 @@ import java.util.Set;
  * @hidden Internal; not part of the API.
  */
 public final class StateTree {
-    private final ObjectLoader platform = new ObjectLoader(StateTypes.of(null, List.of()));
-    private final StoredGraph stored = platform.stored();
+    private final ObjectLoader jdkLoader = new ObjectLoader(StateTypes.of(null, List.of()));
+    private final StoredGraph stored = jdkLoader.stored();
 
     /**
      * For the arguments of the last call that belong to the state: maps their numbers in the call to those in the
      * state.
      */
-    private Map<Integer, Long> elsewhere = Map.of();
+    private Map<Integer, Long> numbersInState = Map.of();
 
     /** Creates an empty tree. */
     public StateTree() {}
@@ -71,9 +71,9 @@ public final class StateTree {
      * @throws StateReadException if the object is missing or corrupt
      */
     public StateNode node(long number) {
-        Long there = elsewhere.get((int) number);
-        if (there != null) {
-            return new StateNode.Fields(number, "object " + there + " of the state", Map.of());
+        Long inState = numbersInState.get((int) number);
+        if (inState != null) {
+            return new StateNode.Fields(number, "object " + inState + " of the state", Map.of());
         }
         int slot = stored.slot(number);
         Descriptor type = stored.typeOf(slot).descriptor;
@@ -82,13 +82,14 @@ public final class StateTree {
         if (type.contents() == Contents.NONE) {
             return new StateNode.Fields(number, type.name(), fields);
         }
+        // These stored fields only count the elements.
         fields.remove("size");
         fields.remove("length");
         if (type.contents() == Contents.ENTRIES) {
             Map<StateNode, StateNode> entries = new LinkedHashMap<>();
             entries(in, entries);
             for (Piece each : stored.pieces(slot)) {
-                piece(each, entries);
+                applyToMap(each, entries);
             }
             if (hasKnownOrder(type, fields, entries.keySet())) {
                 entries.keySet().stream()
@@ -106,7 +107,7 @@ public final class StateTree {
                 elements(type, stored.input(each), elements);
             } else {
                 changed = changed == null ? new LinkedHashSet<>(elements) : changed;
-                change(stored.input(each), changed);
+                applyToSet(stored.input(each), changed);
             }
         }
         List<StateNode> all = changed == null ? elements : new ArrayList<>(changed);
@@ -140,11 +141,11 @@ public final class StateTree {
      * references in the arguments. The array is not copied.
      *
      * @param call the parameters; a repeated name gets an apostrophe appended
-     * @param elsewhere for arguments that belong to the state, maps their numbers in the call to those in the state
+     * @param numbersInState for arguments in the state, maps their numbers in the call to those in the state
      * @throws StateReadException if the bytes are corrupt, or use a class that was not described
      */
-    public Map<String, StateNode> arguments(byte[] bytes, CallShape call, Map<Integer, Long> elsewhere) {
-        this.elsewhere = elsewhere;
+    public Map<String, StateNode> arguments(byte[] bytes, CallShape call, Map<Integer, Long> numbersInState) {
+        this.numbersInState = numbersInState;
         ByteInput in = new ByteInput(bytes, 0, bytes.length);
         Map<String, StateNode> arguments = fields(call.descriptor(), in);
         stored.only(bytes, in);
@@ -170,16 +171,17 @@ public final class StateTree {
         }
     }
 
-    private void piece(Piece piece, Map<StateNode, StateNode> to) {
+    /** Applies a piece that follows the record of a map: either more entries, or changes by key. */
+    private void applyToMap(Piece piece, Map<StateNode, StateNode> to) {
         ByteInput in = stored.input(piece);
         if (piece.kind() == DescriptorTable.MORE) {
             entries(in, to);
             return;
         }
         while (!in.atEnd()) {
-            boolean there = in.bool();
+            boolean isPresent = in.bool();
             StateNode key = value('L', in);
-            if (there) {
+            if (isPresent) {
                 to.put(key, value('L', in));
             } else {
                 to.remove(key);
@@ -192,13 +194,13 @@ public final class StateTree {
             if (type.contents().size == 0) {
                 to.add(value('L', in));
             } else {
-                to.add(raw(type.contents(), in));
+                to.add(arrayElement(type.contents(), in));
             }
         }
     }
 
     /** Reads one element of a primitive array. Array elements have a fixed width, unlike the integers in fields. */
-    private static StateNode raw(Contents contents, ByteInput in) {
+    private static StateNode arrayElement(Contents contents, ByteInput in) {
         return switch (contents) {
             case INTS -> new StateNode.Value("int", in.four());
             case LONGS -> new StateNode.Value("long", in.eight());
@@ -206,11 +208,11 @@ public final class StateTree {
         };
     }
 
-    private void change(ByteInput in, Set<StateNode> elements) {
+    private void applyToSet(ByteInput in, Set<StateNode> elements) {
         while (!in.atEnd()) {
-            boolean there = in.bool();
+            boolean isPresent = in.bool();
             StateNode element = value('L', in);
-            if (there) {
+            if (isPresent) {
                 elements.add(element);
             } else {
                 elements.remove(element);
@@ -218,6 +220,7 @@ public final class StateTree {
         }
     }
 
+    /** Reads a value whose type has a descriptor letter, as in class files: {@code L} for any reference. */
     StateNode value(char letter, ByteInput in) {
         return letter == 'L' ? reference(in) : primitive(letter, in);
     }
@@ -241,7 +244,7 @@ public final class StateTree {
             case Tag.NULL -> new StateNode.Value("null", null);
             case Tag.OBJECT -> new StateNode.Reference(in.number());
             case Tag.VALUE -> value(stored.stored(in.count()).descriptor, at, in);
-            default -> simple(at, in);
+            default -> jdkValue(at, in);
         };
     }
 
@@ -264,15 +267,15 @@ public final class StateTree {
             }
             default ->
                 BuiltIns.named(type.name()) != null && !type.name().equals(Class.class.getName())
-                        ? simple(at, in)
+                        ? jdkValue(at, in)
                         : new StateNode.Fields(0, type.name(), fields(type, in));
         };
     }
 
     /** Reads a JDK value, whose class is available. */
-    private StateNode simple(int at, ByteInput in) {
+    private StateNode jdkValue(int at, ByteInput in) {
         in.at = at;
-        Object value = platform.value(in);
+        Object value = jdkLoader.value(in);
         boolean plain = value instanceof String
                 || value instanceof Boolean
                 || value instanceof Character

@@ -62,7 +62,10 @@ public final class StateTypes {
     /** Whether any constructor has named a comparator. Until then, the classes for that are not loaded. */
     static volatile boolean hasNamedComparators;
 
-    /** The tokens of the comparators that the constructor of the durable object has set; null if they are not known. */
+    /**
+     * For each comparator that the durable object's constructor has set, a <i>token</i> that stands for its identity;
+     * null if they are not known.
+     */
     private volatile @Nullable Map<ConstructorValues.Name, Object> constructed;
 
     private StateTypes(
@@ -136,7 +139,7 @@ public final class StateTypes {
         constructed = hasNamedComparators ? ConstructorValues.tokens(durable) : Map.of();
     }
 
-    /** Returns false if the durable object's constructor has not given a name to the comparator with a token. */
+    /** Returns whether the constructor has set the comparator with a token under a name; true if unknown. */
     @Internal
     public boolean mayHaveConstructed(ConstructorValues.Name name, Object token) {
         return constructed == null || constructedToken(name) == token;
@@ -194,26 +197,26 @@ public final class StateTypes {
         Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(descriptor);
         if (built != null) {
             Serializer former = built.shapes().equals(descriptor.levels()) ? null : LegacySerializer.of(descriptor);
-            return former != null ? former : checked(built, descriptor);
+            return former != null ? former : requireSameKind(built, descriptor);
         }
-        Class<?> type = name.endsWith("[]") ? array(name) : named(name);
+        Class<?> type = name.endsWith("[]") ? arrayClass(name) : named(name);
         if (type == null) {
             return LibraryEntrySerializer.ofRemoved(name);
         }
         if (descriptor.kind() == Kind.NAMED) {
             return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type) : OwnerSerializer.of(type);
         }
-        Serializer today = Serializers.of(type);
-        if (today instanceof CodecSerializer
+        Serializer current = Serializers.of(type);
+        if (current instanceof CodecSerializer
                 && descriptor.kind() != Kind.CODEC
                 && CapturableTypes.hasLibraryState(type)) {
-            today = LibraryTypes.serializer(type); // The value was saved before its class had a codec.
+            current = LibraryTypes.serializer(type); // The value was saved before its class had a codec.
         }
         // A class may have been saved through its serialized form before it was woven.
-        boolean isLibrary = today instanceof FormSerializer
-                || today instanceof FieldsSerializer
-                || (today instanceof SaveableSerializer && Form.of(descriptor) != null);
-        return checked(isLibrary ? LibraryTypes.stored(today, descriptor) : today, descriptor);
+        boolean isLibrary = current instanceof FormSerializer
+                || current instanceof FieldsSerializer
+                || (current instanceof SaveableSerializer && Form.of(descriptor) != null);
+        return requireSameKind(isLibrary ? LibraryTypes.stored(current, descriptor) : current, descriptor);
     }
 
     private static @Nullable Serializer builtIn(Descriptor descriptor) {
@@ -251,13 +254,13 @@ public final class StateTypes {
         if (known != null) {
             return known;
         }
-        Class<?> platform = platform(name);
+        Class<?> platform = loadJdkClass(name);
         if (platform != null && platform.isEnum()) {
             return platform;
         }
-        Class<?> data = data(name);
-        Class<?> found = data != null ? data : library(name);
-        found = found != null ? found : later(name);
+        Class<?> data = admitApplicationClass(name);
+        Class<?> found = data != null ? data : admitLibraryClass(name);
+        found = found != null ? found : admitLaterClass(name);
         String successor = found == null ? renamed.successor(name) : null;
         return successor == null ? found : named(successor);
     }
@@ -281,13 +284,13 @@ public final class StateTypes {
             for (StoredClass each : stored) {
                 Descriptor type = each.descriptor;
                 if ((type.kind() == Kind.OBJECT || Form.of(type) != null) && !byName.containsKey(type.name())) {
-                    Class<?> unused = library(type.name());
+                    Class<?> unused = admitLibraryClass(type.name());
                 }
             }
         }
     }
 
-    private @Nullable Class<?> library(String name) {
+    private @Nullable Class<?> admitLibraryClass(String name) {
         return name.startsWith("java.") ? null : admitIf(name, this::isAllowedLibrary);
     }
 
@@ -300,11 +303,11 @@ public final class StateTypes {
                 && (LibraryTypes.isKnown(type)
                         || byName.values().stream()
                                 .anyMatch(each -> each.isAssignableFrom(type)
-                                        || (CapturableTypes.isLibrary(each) && hasLevelBeside(type, each))));
+                                        || (CapturableTypes.isLibrary(each) && sharesPackage(type, each))));
     }
 
     /** Returns whether a class, or one of its superclasses, is in the package of another class. */
-    private static boolean hasLevelBeside(Class<?> type, Class<?> other) {
+    private static boolean sharesPackage(Class<?> type, Class<?> other) {
         return FieldsSerializer.levels(type).stream()
                 .anyMatch(each -> each.getPackageName().equals(other.getPackageName()));
     }
@@ -317,10 +320,7 @@ public final class StateTypes {
         if (type.isArray()) {
             return isAllowedInForm(type.getComponentType(), host);
         }
-        return isPlatform(type)
-                || hasLevelBeside(host, type)
-                || named(type.getName()) == type
-                || isAllowedLibrary(type);
+        return isPlatform(type) || sharesPackage(host, type) || named(type.getName()) == type || isAllowedLibrary(type);
     }
 
     /** Loads a class that the serialized form of a library object names, without initializing it. */
@@ -375,7 +375,7 @@ public final class StateTypes {
      * {@code Object} or as a JDK interface may hold any of them. Instantiating one runs no application code except
      * canonical constructors and class initializers.
      */
-    private @Nullable Class<?> data(String name) {
+    private @Nullable Class<?> admitApplicationClass(String name) {
         return owners == StateOwners.NONE ? null : admitIf(name, StateTypes::isData);
     }
 
@@ -402,10 +402,11 @@ public final class StateTypes {
         return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
     }
 
-    private @Nullable Class<?> later(String name) {
+    /** Admits a class that the agent has woven after the durable class; null if it is not allowed. */
+    private @Nullable Class<?> admitLaterClass(String name) {
         Set<String> allowed = byName.values().stream().map(Class::getName).collect(Collectors.toSet());
         Class<?> type = LaterClasses.find(loader, name, allowed);
-        if (type == null || !isKindOf(type) || Serializers.of(type) instanceof RefusedSerializer) {
+        if (type == null || !isSubtypeOfAllowed(type) || Serializers.of(type) instanceof RefusedSerializer) {
             return null;
         }
         DeclaredTypes.from(List.of(type)).forEach(this::add);
@@ -413,19 +414,19 @@ public final class StateTypes {
     }
 
     /** Returns whether a loaded class extends or implements an allowed class. */
-    private boolean isKindOf(Class<?> type) {
+    private boolean isSubtypeOfAllowed(Class<?> type) {
         return byName.values().stream().anyMatch(each -> each.isAssignableFrom(type));
     }
 
-    private static Serializer checked(Serializer serializer, Descriptor then) {
+    private static Serializer requireSameKind(Serializer serializer, Descriptor stored) {
         Descriptor now = serializer.descriptor();
-        boolean same = now.kind() == then.kind()
+        boolean same = now.kind() == stored.kind()
                 || serializer instanceof RefusedSerializer
-                || (isRecord(now.kind()) && isRecord(then.kind()))
-                || (serializer.type().isRecord() && isRecord(now.kind()) && then.kind() == Kind.OBJECT);
-        if (!same || now.contents() != then.contents()) {
-            throw new StateReadException("The saved state has " + then.name() + " as " + then.kind() + " with "
-                    + then.contents() + "; the class is " + now.kind() + " with " + now.contents()
+                || (isRecord(now.kind()) && isRecord(stored.kind()))
+                || (serializer.type().isRecord() && isRecord(now.kind()) && stored.kind() == Kind.OBJECT);
+        if (!same || now.contents() != stored.contents()) {
+            throw new StateReadException("The saved state has " + stored.name() + " as " + stored.kind() + " with "
+                    + stored.contents() + "; the class is " + now.kind() + " with " + now.contents()
                     + " now. Restore the former class, and give the new class another name.");
         }
         return serializer;
@@ -457,10 +458,10 @@ public final class StateTypes {
                 + " dropped it, start with the former version, and move the values to a type of your own.");
     }
 
-    private @Nullable Class<?> array(String name) {
+    private @Nullable Class<?> arrayClass(String name) {
         String component = name.substring(0, name.length() - 2);
         if (component.endsWith("[]")) {
-            Class<?> inner = array(component);
+            Class<?> inner = arrayClass(component);
             return inner == null ? null : inner.arrayType();
         }
         for (Contents each : Contents.ALL) {
@@ -471,13 +472,13 @@ public final class StateTypes {
         }
         Class<?> known = named(component);
         if (known == null) {
-            known = platform(component);
+            known = loadJdkClass(component);
         }
         return known == null ? null : known.arrayType();
     }
 
     /** Loads a JDK class. It is used only as an enum or as the element type of an array, both of which are harmless. */
-    private static @Nullable Class<?> platform(String name) {
+    private static @Nullable Class<?> loadJdkClass(String name) {
         if (!name.startsWith("java.")) {
             return null;
         }

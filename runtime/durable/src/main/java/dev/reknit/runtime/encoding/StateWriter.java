@@ -27,17 +27,21 @@ import org.jspecify.annotations.Nullable;
 public class StateWriter extends ByteOutput {
     private final ClassTable classes;
     private final Numbers numbers;
+    /** The objects that have been referred to, and whose own records remain to be written. */
     private final ObjectQueue queue = new ObjectQueue();
+    /** Records how each object was reached, for an error message; usually null. */
     private @Nullable ReferencePath trace;
-    private @Nullable Predicate<Object> unsaveable;
-    private boolean given;
+    /** Set only if this writer searches a value instead of saving it; see {@link #unsaveable}. */
+    private @Nullable Predicate<Object> unsaveableVisitor;
+    /** Whether the final fields of a durable object are being written. Beans and locks in them become null. */
+    private boolean setByConstructor;
 
     /** The sorted collection whose comparator is being written; null for none. */
     @Nullable
     Object sorted;
 
     /** The class of the last serializer lookup, whose result is {@link #serializer}. */
-    private @Nullable Class<?> formed;
+    private @Nullable Class<?> lastType;
 
     private @Nullable Serializer serializer;
 
@@ -52,21 +56,22 @@ public class StateWriter extends ByteOutput {
 
     public void putReference(@Nullable Object value) {
         references++;
-        if (value == null || (given && SaveableSerializer.isSupplied(value))) {
+        if (value == null || (setByConstructor && SaveableSerializer.isSupplied(value))) {
             putByte((byte) Tag.NULL);
         } else if (value instanceof String text) {
             putText(text);
         } else if (value instanceof Long number) {
-            putTagged(Tag.LONG, number << 1 ^ number >> 63);
+            putTagged(Tag.LONG, number << 1 ^ number >> 63); // Zigzag encoding.
         } else if (value instanceof Integer number) {
             putTagged(Tag.INT, (long) number << 1 ^ number >> 31);
         } else {
-            Serializer form = formOf(value.getClass());
-            if (form.isComparator && unsaveable == null && ConstructorValues.putWhole(value, this)) {
+            Serializer ofValue = formOf(value.getClass());
+            // A comparator or clock, such as a lambda, may be saved as the name of the field that holds it.
+            if (ofValue.isComparator && unsaveableVisitor == null && ConstructorValues.putWhole(value, this)) {
                 return;
             }
-            if (!form.isComparatorOrClock || !putByName(value, form)) {
-                form.put(value, this);
+            if (!ofValue.isComparatorOrClock || !putByName(value, ofValue)) {
+                ofValue.put(value, this);
             }
         }
     }
@@ -74,7 +79,7 @@ public class StateWriter extends ByteOutput {
     /** Announces the woven object whose fields are written next. */
     @Internal
     public void beginFields(Object holder) {
-        if (StateTypes.hasNamedComparators && unsaveable == null) {
+        if (StateTypes.hasNamedComparators && unsaveableVisitor == null) {
             ConstructorValues.saving(holder);
         }
     }
@@ -91,17 +96,17 @@ public class StateWriter extends ByteOutput {
     }
 
     /** Writes a comparator or clock by the name of a field, if recovery could not instantiate its class. */
-    private boolean putByName(Object value, Serializer form) {
-        if (unsaveable != null) {
-            return !(form instanceof RefusedSerializer) && unsaveable.test(value);
+    private boolean putByName(Object value, Serializer ofValue) {
+        if (unsaveableVisitor != null) {
+            return !(ofValue instanceof RefusedSerializer) && unsaveableVisitor.test(value);
         }
         return isExcluded(value) && ConstructorValues.putExcluded(value, this);
     }
 
     /** Returns whether the class of a value is unwoven, and not on the allowlist. */
     boolean isExcluded(Object value) {
-        Serializer form = formOf(value.getClass());
-        return LibraryTypes.isUnwoven(form) && classes.isExcluded(form);
+        Serializer ofValue = formOf(value.getClass());
+        return LibraryTypes.isUnwoven(ofValue) && classes.isExcluded(ofValue);
     }
 
     /**
@@ -111,10 +116,10 @@ public class StateWriter extends ByteOutput {
     @Internal
     public Serializer formOf(Class<?> type) {
         Serializer last = serializer;
-        if (last == null || type != formed) {
+        if (last == null || type != lastType) {
             last = Serializers.of(type);
             serializer = last;
-            formed = type;
+            lastType = type;
         }
         return last;
     }
@@ -127,8 +132,8 @@ public class StateWriter extends ByteOutput {
 
     /** Sets whether the next values belong to fields that a constructor will already have set during recovery. */
     @Internal
-    public void given(boolean is) {
-        given = is;
+    public void given(boolean isSet) {
+        setByConstructor = isSet;
     }
 
     /** Returns the classes that can be read back; null for any. */
@@ -149,14 +154,14 @@ public class StateWriter extends ByteOutput {
 
     @Internal
     public boolean isGiven() {
-        return given;
+        return setByConstructor;
     }
 
     /** Writes a reference to an object that has its own record, and queues that object if it is new. */
     @Internal
     public void putObject(Object object) {
         long number = numbers.findOrAdd(object);
-        if (number < 0) {
+        if (number < 0) { // The object is new.
             number = -number;
             queue.add(object, number);
             if (trace != null) {
@@ -194,18 +199,19 @@ public class StateWriter extends ByteOutput {
      */
     @Internal
     public void unsaveable(Predicate<Object> to) {
-        unsaveable = to;
+        unsaveableVisitor = to;
     }
 
     boolean collectsUnsaveable() {
-        return unsaveable != null;
+        return unsaveableVisitor != null;
     }
 
+    /** Passes a value to the {@linkplain #unsaveable visitor}. Returns false if there is no visitor. */
     boolean takesUnsaveable(Object value) {
-        if (unsaveable != null) {
-            boolean unused = unsaveable.test(value);
+        if (unsaveableVisitor != null) {
+            boolean unused = unsaveableVisitor.test(value);
         }
-        return unsaveable != null;
+        return unsaveableVisitor != null;
     }
 
     @Internal

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class ValueCopier {
+    /** A value is encoded as the only argument of an imaginary call. */
     private static final CallShape VALUE = CallShape.of("a copy", List.of("value"), List.of("Ljava/lang/Object;"));
 
     private final ClassTable classes = new ClassTable();
     private final CallEncoding encoding = new CallEncoding(classes);
     private final CallDecoding decoding;
-    private int described;
+    private int classesKnownToDecoder;
 
     /** Creates a copier for objects of the given types. */
     public ValueCopier(StateTypes types) {
@@ -57,9 +58,9 @@ public final class ValueCopier {
 
     /** Returns a copy of the encoded value. */
     public @Nullable Object decode(byte[] bytes) {
-        if (described < classes.size()) {
-            decoding.classes(classes.describe(described));
-            described = classes.size();
+        if (classesKnownToDecoder < classes.size()) {
+            decoding.classes(classes.describe(classesKnownToDecoder));
+            classesKnownToDecoder = classes.size();
         }
         return decoding.arguments(bytes, 0, bytes.length, VALUE, VALUE, Map.of())[0];
     }
@@ -84,6 +85,7 @@ public final class ValueCopier {
             return areAlike(
                     Arrays.asList(entry.getKey(), entry.getValue()), Arrays.asList(that.getKey(), that.getValue()));
         }
+        // The objects are known to be unequal, which proves nothing unless their class defines equals.
         return !hasEquals(one);
     }
 

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  * A hash of the values that a journaled call writes. It is equal in another process if the call is deterministic. The
  * caller holds the lock of the state.
  *
- * <p>The hash covers the fields of changed objects (for copied objects, the difference from the copy), the elements
- * assigned to arrays of the state, the contents of changed dates and string builders, and the values added to
- * collections. It follows new objects through woven objects, records and unmodifiable collections, up to three woven
- * objects deep. It is a sum, so it does not depend on the order of hash tables, on field names, or on an added field
- * whose value is 0.
+ * <p>The hash covers the fields of changed objects (for an object that was <i>copied</i> for rollback, the difference
+ * from the copy), the elements assigned to arrays of the state, the contents of changed dates and string builders, and
+ * the values added to collections. It follows new objects through woven objects, records and unmodifiable collections,
+ * up to three woven objects deep. It is a sum, so it does not depend on the order of hash tables, on field names, or on
+ * an added field whose value is 0.
  *
  * <p>A false mismatch would prevent the application from starting, so the hash can be inconclusive. It is
  * {@linkplain #UNKNOWN unknown} if the call touched an object of another state, or more than {@value #MAX_VALUES}
@@ -50,34 +50,34 @@ public final class WrittenHash implements WrittenValues {
     public static final int BITS = 40;
 
     private static final int COUNT_BITS = 16;
-    private static final long COUNT = (1L << COUNT_BITS) - 1;
+    private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
     /**
      * The weight of an array write in the count. Each kind of write has its own weight, so that they do not cancel out.
      */
-    private static final int OF_ARRAY = 251;
+    private static final int ARRAY_WEIGHT = 251;
 
     /** The weight of an object that is hashed at the end of the call. */
-    private static final int OF_LATER = 2;
+    private static final int DEFERRED_WEIGHT = 2;
 
     /** The weight of a copied object. */
-    private static final int OF_COPIED = 4_099;
+    private static final int COPIED_WEIGHT = 4_099;
 
     /** Added once if any fields were copied, since another weaving mode may record them in the undo log instead. */
-    private static final int OF_COPIED_FIELDS = 16_411;
+    private static final int COPIED_FIELDS_WEIGHT = 16_411;
 
     /**
      * The weight of a copied field of an unsaved object. The call may have created the object, in which case another
      * process may not copy it.
      */
-    private static final int OF_UNSAVED_FIELD = 1_021;
+    private static final int UNSAVED_FIELD_WEIGHT = 1_021;
 
     private static final int MAX_VALUES = 10_000;
 
     /** The depth that entering a woven object consumes. Entering an immutable object consumes 1. */
-    private static final int STEP = 3;
+    private static final int WOVEN_DEPTH_COST = 3;
 
-    private static final int DEPTH = 3 * STEP;
+    private static final int MAX_DEPTH = 3 * WOVEN_DEPTH_COST;
 
     /** A larger unmodifiable collection is assumed to predate the call, and its elements are not hashed. */
     private static final int MAX_ELEMENTS = 32;
@@ -90,7 +90,8 @@ public final class WrittenHash implements WrittenValues {
 
     private static final Set<Class<?>> ATOMICS = Set.of(AtomicInteger.class, AtomicLong.class, AtomicReference.class);
 
-    private static final long SOMETHING = 1;
+    /** The result of {@link Digest#of} for an object that it does not hash by value (see {@link Digest#tells}). */
+    private static final long OPAQUE = 1;
 
     private final ObjectTable table;
     private final FieldSum fields;
@@ -99,15 +100,15 @@ public final class WrittenHash implements WrittenValues {
      * The objects added to collections, which the call may still change. They are hashed at the end of the call, like
      * copied collections.
      */
-    private final List<Object> later = new ArrayList<>();
+    private final List<Object> deferred = new ArrayList<>();
 
     private long sum;
     private int writes;
 
     /** The remaining budget of values; negative if the hash is unknown. */
-    private int left;
+    private int budget;
 
-    private boolean whole;
+    private boolean coversAllWrites;
     private boolean unsteadyOrder;
     private boolean anyCopiedFields;
 
@@ -130,39 +131,40 @@ public final class WrittenHash implements WrittenValues {
 
     /** Returns whether both hashes are known and have the same write count. */
     public static boolean areComparable(long one, long other) {
-        return one != UNKNOWN && other != UNKNOWN && (one & COUNT) == (other & COUNT);
+        return one != UNKNOWN && other != UNKNOWN && (one & COUNT_MASK) == (other & COUNT_MASK);
     }
 
     /**
      * Starts the hash of a new call.
      *
-     * @param again whether the call is replayed; only then is {@link #isWhole} computed, which takes time
+     * @param isReplay whether the call is replayed; only then is {@link #isWhole} computed, which takes time
      */
-    public void begin(boolean again) {
+    public void begin(boolean isReplay) {
         end();
-        whole = again;
+        coversAllWrites = isReplay;
         sum = 0;
         writes = 0;
         anyCopiedFields = false;
-        left = MAX_VALUES;
+        budget = MAX_VALUES;
     }
 
     /** Releases the objects of a call whose {@link #value} is not needed. */
     public void end() {
-        if (!later.isEmpty()) {
-            later.clear();
+        if (!deferred.isEmpty()) {
+            deferred.clear();
         }
     }
 
     /** Returns the hash of the writes reported since {@link #begin}. */
     public long value() {
-        for (int i = 0; i < later.size(); i++) {
-            add(--left < 0 ? 0 : ofObject(later.get(i), DEPTH), OF_LATER);
+        for (int i = 0; i < deferred.size(); i++) {
+            add(--budget < 0 ? 0 : ofObject(deferred.get(i), MAX_DEPTH), DEFERRED_WEIGHT);
         }
         end();
-        return left < 0
+        // One bit is always set, so that no hash equals UNKNOWN.
+        return budget < 0
                 ? UNKNOWN
-                : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writes & COUNT);
+                : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writes & COUNT_MASK);
     }
 
     /**
@@ -171,12 +173,13 @@ public final class WrittenHash implements WrittenValues {
      */
     @Override
     public boolean isWhole() {
-        return whole;
+        return coversAllWrites;
     }
 
+    /** Notes a change that the hash does not cover. */
     @Override
     public void passedOver() {
-        whole = false;
+        coversAllWrites = false;
     }
 
     /**
@@ -185,7 +188,7 @@ public final class WrittenHash implements WrittenValues {
      */
     @Override
     public void metUnsteadyOrder() {
-        whole = false;
+        coversAllWrites = false;
         unsteadyOrder = true;
     }
 
@@ -200,21 +203,22 @@ public final class WrittenHash implements WrittenValues {
      * Skips the contents of an object. The hash remains complete if a checkpoint contains the object, or if the object
      * reports its own changes.
      */
-    private void passOver(Object value) {
-        if (whole && !Digest.tells(value) && !(value instanceof TrackedCollection) && !table.isKnown(value)) {
-            whole = false;
+    private void skipContents(Object value) {
+        if (coversAllWrites && !Digest.tells(value) && !(value instanceof TrackedCollection) && !table.isKnown(value)) {
+            coversAllWrites = false;
         }
     }
 
+    /** Hashes an element, key or value that the call adds to a collection. */
     @Override
     public void given(@Nullable Object value) {
         if (value == null || Digest.tells(value)) {
-            left--;
+            budget--;
             add(Digest.of(value), 1);
-        } else if (later.size() < MAX_VALUES) {
-            later.add(value);
+        } else if (deferred.size() < MAX_VALUES) {
+            deferred.add(value);
         } else {
-            left = -1;
+            budget = -1;
         }
     }
 
@@ -227,11 +231,12 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
+    /** Hashes a written object. The given range of {@code before} has the old references of its fields. */
     @Override
     public void fields(Object holder, @Nullable Object[] before, int from, int to) {
         HashedClass type = classOf(holder);
-        if (type.isWoven && --left >= 0 && isOwn(holder, type)) {
-            add(fields.ofChanging((Saveable) holder, DEPTH, before, from, to), 1);
+        if (type.isWoven && --budget >= 0 && checkOwned(holder, type)) {
+            add(fields.ofChanging((Saveable) holder, MAX_DEPTH, before, from, to), 1);
         }
     }
 
@@ -241,7 +246,7 @@ public final class WrittenHash implements WrittenValues {
      */
     @Override
     public boolean follows(Object array) {
-        return left >= 0 && table.isKnown(array);
+        return budget >= 0 && table.isKnown(array);
     }
 
     /**
@@ -256,15 +261,16 @@ public final class WrittenHash implements WrittenValues {
 
     @Override
     public void changed(Object copied) {
-        add(copied instanceof CharSequence ? copied.toString().hashCode() : copied.hashCode(), OF_COPIED);
+        add(copied instanceof CharSequence ? copied.toString().hashCode() : copied.hashCode(), COPIED_WEIGHT);
     }
 
+    /** Returns whether the changed fields of a copied object are hashed, and if so adds their weight once. */
     @Override
     public boolean followsFields(Object holder) {
-        if (left < 0 || !classOf(holder).isWoven) {
+        if (budget < 0 || !classOf(holder).isWoven) {
             return false;
         }
-        writes += anyCopiedFields ? 0 : OF_COPIED_FIELDS;
+        writes += anyCopiedFields ? 0 : COPIED_FIELDS_WEIGHT;
         anyCopiedFields = true;
         return true;
     }
@@ -275,11 +281,11 @@ public final class WrittenHash implements WrittenValues {
      */
     @Override
     public void replaced(Object holder, @Nullable Object old, @Nullable Object now) {
-        if (isOwn(holder, classOf(holder))) {
+        if (checkOwned(holder, classOf(holder))) {
             long before = old != null && keepsIdentity(old) ? ofOld(old) : ofField(old);
             long difference = spread(ofField(now)) - spread(before);
             sum += difference;
-            writes += difference == 0 || table.isSaved(holder) ? 0 : OF_UNSAVED_FIELD;
+            writes += difference == 0 || table.isSaved(holder) ? 0 : UNSAVED_FIELD_WEIGHT;
         }
     }
 
@@ -290,7 +296,7 @@ public final class WrittenHash implements WrittenValues {
         }
         return value instanceof Float || value instanceof Double
                 ? Double.doubleToLongBits(((Number) value).doubleValue())
-                : of(value, DEPTH);
+                : of(value, MAX_DEPTH);
     }
 
     /**
@@ -308,7 +314,7 @@ public final class WrittenHash implements WrittenValues {
 
     @Override
     public void element(int index, @Nullable Object reference, long bits) {
-        add(Digest.mix(Digest.mix(1, index), bits + of(reference, DEPTH)), OF_ARRAY);
+        add(Digest.mix(Digest.mix(1, index), bits + of(reference, MAX_DEPTH)), ARRAY_WEIGHT);
     }
 
     private HashedClass classOf(Object object) {
@@ -328,32 +334,35 @@ public final class WrittenHash implements WrittenValues {
     /** Returns the hash of a value and of the objects reachable from it within a depth. */
     @Internal
     public long of(@Nullable Object value, int depth) {
-        if (--left < 0 || value == null) {
+        if (--budget < 0 || value == null) {
             return 0;
         }
         long plain = Digest.of(value);
-        if (plain == SOMETHING && depth <= 0) {
-            passOver(value);
+        if (plain == OPAQUE && depth <= 0) {
+            skipContents(value);
         }
-        return plain != SOMETHING || depth <= 0 ? plain : ofObject(value, depth);
+        return plain != OPAQUE || depth <= 0 ? plain : ofObject(value, depth);
     }
 
     /** Returns the hash of the value that a field had before the call. */
     @Internal
     public long ofOld(Object value) {
-        return --left < 0 ? 0 : Digest.of(value);
+        return --budget < 0 ? 0 : Digest.of(value);
     }
 
     private long ofObject(Object value, int depth) {
         HashedClass type = classOf(value);
         if (type.components.length > 0) {
-            return SOMETHING + ofComponents(value, type.components, depth - 1);
+            return OPAQUE + ofComponents(value, type.components, depth - 1);
         }
         if (type.isWoven) {
             boolean isOwner = type.hasLock && InstanceLock.listenerOf(value) instanceof StateOwner;
-            return SOMETHING + (!isOwner && isOwn(value, type) ? fields.ofAll((Saveable) value, depth - STEP) : 0);
+            return OPAQUE
+                    + (!isOwner && checkOwned(value, type)
+                            ? fields.ofAll((Saveable) value, depth - WOVEN_DEPTH_COST)
+                            : 0);
         }
-        return SOMETHING + (depth == DEPTH ? ofWritten(value) : ofContents(value, depth - 1));
+        return OPAQUE + (depth == MAX_DEPTH ? ofWritten(value) : ofContents(value, depth - 1));
     }
 
     /**
@@ -362,7 +371,7 @@ public final class WrittenHash implements WrittenValues {
      */
     private long ofWritten(Object value) {
         if (Additions.isPlainCollection(value) || (ATOMICS.contains(value.getClass()) && !table.isKnown(value))) {
-            writes += OF_COPIED; // Another process may have a tracked collection in its place.
+            writes += COPIED_WEIGHT; // Another process may have a tracked collection in its place.
             return ofPlain(value);
         }
         if (value instanceof byte[] bytes && bytes.length <= MAX_VALUES) {
@@ -374,20 +383,20 @@ public final class WrittenHash implements WrittenValues {
         } else if (value instanceof double[] numbers && numbers.length <= MAX_VALUES) {
             return Arrays.hashCode(numbers);
         }
-        return value.getClass() == Date.class ? value.hashCode() : ofContents(value, DEPTH - 1);
+        return value.getClass() == Date.class ? value.hashCode() : ofContents(value, MAX_DEPTH - 1);
     }
 
     private long ofPlain(Object value) {
         if (value instanceof AtomicReference<?> reference) {
-            return of(reference.get(), DEPTH - 1);
+            return of(reference.get(), MAX_DEPTH - 1);
         }
         if (value instanceof Number number) {
             return number.longValue();
         }
         try {
-            return ofElements(value, MAX_ELEMENTS_OF_PLAIN, DEPTH - 1);
+            return ofElements(value, MAX_ELEMENTS_OF_PLAIN, MAX_DEPTH - 1);
         } catch (ConcurrentModificationException byAnotherThread) {
-            left = -1;
+            budget = -1;
             return 0;
         }
     }
@@ -403,22 +412,22 @@ public final class WrittenHash implements WrittenValues {
         if (value.getClass().getName().startsWith("java.util.ImmutableCollections$")) {
             return ofElements(value, MAX_ELEMENTS, depth);
         }
-        passOver(value);
+        skipContents(value);
         return 0;
     }
 
-    private long ofElements(Object value, int most, int depth) {
+    private long ofElements(Object value, int maxSize, int depth) {
         long contents = 0;
-        if (value instanceof Collection<?> all && all.size() <= most) {
+        if (value instanceof Collection<?> all && all.size() <= maxSize) {
             for (Object each : all) {
                 contents += spread(of(each, depth));
             }
-        } else if (value instanceof Map<?, ?> all && all.size() <= most) {
+        } else if (value instanceof Map<?, ?> all && all.size() <= maxSize) {
             for (Map.Entry<?, ?> each : all.entrySet()) {
                 contents += Digest.mix(Digest.mix(1, of(each.getKey(), depth)), of(each.getValue(), depth));
             }
         } else {
-            passOver(value);
+            skipContents(value);
         }
         return contents;
     }
@@ -459,12 +468,12 @@ public final class WrittenHash implements WrittenValues {
      * Returns whether this state is notified when an object is changed from elsewhere. If it is not, a replay may see
      * different values, so this method marks the hash as unknown.
      */
-    private boolean isOwn(Object woven, HashedClass type) {
+    private boolean checkOwned(Object woven, HashedClass type) {
         if (type.isMarked
                 && (((Marked) woven).reknit$mark() == 0 || table.keeper().keeps((Marked) woven))) {
             return true;
         }
-        left = -1;
+        budget = -1;
         return false;
     }
 }

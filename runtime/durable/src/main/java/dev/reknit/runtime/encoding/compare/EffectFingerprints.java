@@ -41,12 +41,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the lock of the state.
  */
 public final class EffectFingerprints {
+    /** Stands for the value of a key that a map or set does not contain. */
     private static final Object ABSENT = new Bits(1);
 
     private final Object root;
     private final ObjectLabels labels;
 
-    /** The recorders of large ordered collections. */
+    /** For each large ordered collection, the recorder of its changed index ranges, the <i>splices</i>. */
     private final Map<Object, SpliceRecorder> recorders = new IdentityHashMap<>(0);
 
     /** The objects that the last fingerprint covers. */
@@ -67,8 +68,8 @@ public final class EffectFingerprints {
     public void begin() {
         if (!allLabeled) {
             recorders.clear();
-            labels.labelAll(0).forEach(this::recordSplices);
-            labels.end(true);
+            labels.labelAll(/* salt= */ 0).forEach(this::recordSplices);
+            labels.end(/* commits= */ true);
             allLabeled = true;
         } else if (staleSplices) {
             List.copyOf(recorders.keySet()).forEach(this::recordSplices);
@@ -107,22 +108,23 @@ public final class EffectFingerprints {
     }
 
     /**
-     * Returns the fingerprint of all changes in an undo log.
+     * Returns the fingerprint of all changes in an undo log: the hash, followed by the labels of the large objects that
+     * were hashed in full.
      *
      * @param salt a value that is the same in all processes, and differs from the salt of earlier calls
-     * @param model the fingerprint of another process with which the result will be compared, or null
+     * @param otherFingerprint the fingerprint of another process with which the result will be compared, or null
      */
-    public byte[] take(UndoLog log, long salt, byte @Nullable [] model) {
+    public byte[] take(UndoLog log, long salt, byte @Nullable [] otherFingerprint) {
         Changes changes = new Changes();
         UndoLog paused = UndoLog.pause();
         try {
             log.changedSince(0, changes);
-            if (changes.anywhere) {
+            if (changes.hasUnknownChange) {
                 labels.labelAll(salt).forEach(changes::changed);
             }
             Set<Long> whole = new TreeSet<>();
-            for (int at = Long.BYTES; model != null && at < model.length; at += Long.BYTES) {
-                whole.add(ByteBuffer.wrap(model).getLong(at));
+            for (int at = Long.BYTES; otherFingerprint != null && at < otherFingerprint.length; at += Long.BYTES) {
+                whole.add(ByteBuffer.wrap(otherFingerprint).getLong(at));
             }
             long hash = hash(changes, salt, whole);
             ByteBuffer to = ByteBuffer.allocate(Long.BYTES * (1 + whole.size())).putLong(hash);
@@ -139,7 +141,7 @@ public final class EffectFingerprints {
      */
     private long hash(Changes changes, long salt, Set<Long> whole) {
         Map<Object, List<Part>> written = new IdentityHashMap<>(4);
-        ObjectLabels.Walk walk = labels.new Walk(salt, false);
+        ObjectLabels.Walk walk = labels.new Walk(salt, /* entersOld= */ false);
         changes.keys.forEach((object, keys) -> {
             List<Part> parts = changedParts(object, keys, whole);
             written.put(object, parts);
@@ -155,7 +157,7 @@ public final class EffectFingerprints {
         }
         for (Object each : added) {
             // A small object is covered by the term of the object that holds it.
-            sum += labels.isSmall(each) ? 0 : term(each, labels.parts(each, true));
+            sum += labels.isSmall(each) ? 0 : term(each, labels.parts(each, /* withFinalFields= */ true));
         }
         return sum;
     }
@@ -164,6 +166,7 @@ public final class EffectFingerprints {
         return Digest.mix(Digest.mix(labels.label(object), ObjectLabels.ofType(object)), labels.hash(parts));
     }
 
+    /** Returns the fields, elements or entries to hash: only the changed ones of a large object, if known. */
     private List<Part> changedParts(Object object, @Nullable Set<@Nullable Object> keys, Set<Long> whole) {
         if (ObjectLabels.size(object) > ObjectLabels.MAX_SMALL && !whole.contains(labels.label(object))) {
             SpliceRecorder recorder = recorders.get(object);
@@ -174,7 +177,7 @@ public final class EffectFingerprints {
             }
             whole.add(labels.label(object));
         }
-        return labels.parts(object, false);
+        return labels.parts(object, /* withFinalFields= */ false);
     }
 
     private static List<Part> splices(Object collection, SpliceRecorder recorder) {
@@ -231,16 +234,17 @@ public final class EffectFingerprints {
         /** The changed keys or indexes; null if any may have changed. */
         private final Map<Object, @Nullable Set<@Nullable Object>> keys = new IdentityHashMap<>(4);
 
-        private boolean anywhere;
+        private boolean hasUnknownChange;
 
         @Override
         public void changed(Object object) {
-            anywhere |= object instanceof Undo;
+            // The undo log passes an Undo in place of an object that it cannot identify.
+            hasUnknownChange |= object instanceof Undo;
             if (labels.isOld(object)) {
                 keys.put(object, null);
-                Object shown = Serializers.of(object).shown(object);
-                if (shown != null) {
-                    changed(shown);
+                Object backing = Serializers.of(object).shown(object);
+                if (backing != null) {
+                    changed(backing);
                 }
             }
         }

@@ -84,6 +84,7 @@ final class ObjectLabels {
         return label != null ? label : tentative.getOrDefault(object, 0L);
     }
 
+    /** Returns the fields, elements or entries of an object, which this class calls its parts. */
     List<Part> parts(Object object, boolean withFinalFields) {
         return reader.parts(object, withFinalFields);
     }
@@ -92,7 +93,7 @@ final class ObjectLabels {
 
     /** Labels the objects of the state that have no label yet, and returns all its objects. */
     List<Object> labelAll(long salt) {
-        Walk all = new Walk(salt, true);
+        Walk all = new Walk(salt, /* entersOld= */ true);
         all.ahead.add(new Candidate(1, root));
         return all.run();
     }
@@ -114,8 +115,8 @@ final class ObjectLabels {
         void add(Object holder, List<Part> parts) {
             long base = Digest.mix(label(holder), salt);
             for (Part each : parts) {
-                Object key = isAhead(each.key()) ? each.key() : null;
-                Object value = isAhead(each.value()) ? each.value() : null;
+                Object key = needsVisit(each.key()) ? each.key() : null;
+                Object value = needsVisit(each.value()) ? each.value() : null;
                 if (key == null && value == null) {
                     continue;
                 }
@@ -130,7 +131,7 @@ final class ObjectLabels {
             }
         }
 
-        private boolean isAhead(@Nullable Object value) {
+        private boolean needsVisit(@Nullable Object value) {
             return value != null && hasIdentity(value) && (entersOld || !isOld(value));
         }
 
@@ -143,7 +144,7 @@ final class ObjectLabels {
                         tentative.put(next.object, next.label);
                     }
                     reached.add(next.object);
-                    add(next.object, parts(next.object, true));
+                    add(next.object, parts(next.object, /* withFinalFields= */ true));
                 }
             }
             return reached;
@@ -180,7 +181,7 @@ final class ObjectLabels {
     }
 
     boolean isSmall(Object object) {
-        long unused = ofContents(object);
+        long unused = ofContents(object); // Exhausts the budget unless the object is small.
         return budget >= 0;
     }
 
@@ -203,7 +204,7 @@ final class ObjectLabels {
             return Digest.mix(2, ((Number) value).longValue());
         } else if (value instanceof Enum<?> constant) {
             return PartReader.hash(constant.name()) + 1;
-        } else if (isOtherState(value)) {
+        } else if (isOtherDurableObject(value)) {
             return ofValue(InstanceLock.listenerOf(value) instanceof StateOwner owner ? owner.key() : null) + 1;
         } else if (isCode(value)) {
             return 1;
@@ -214,7 +215,7 @@ final class ObjectLabels {
             }
         }
         long sum = ofType(value);
-        for (Part each : parts(value, true)) {
+        for (Part each : parts(value, /* withFinalFields= */ true)) {
             sum += combine(each, ofValue(each.key()), ofValue(each.value()));
         }
         return sum;
@@ -247,6 +248,7 @@ final class ObjectLabels {
         } else if (object instanceof BitSet bits) {
             return bits.length() / PRIMITIVES_PER_ELEMENT;
         }
+        // The size of a library object with a serialized form is unknown, so a mutable one counts as large.
         Form form = Form.of(type);
         return form == null || form == Form.IMMUTABLE ? 0 : Integer.MAX_VALUE;
     }
@@ -256,7 +258,7 @@ final class ObjectLabels {
                 || value instanceof String
                 || Serializers.isInline(value)
                 || isCode(value)
-                || isOtherState(value));
+                || isOtherDurableObject(value));
     }
 
     /**
@@ -267,7 +269,7 @@ final class ObjectLabels {
         return Serializers.of(value.getClass()) instanceof RefusedSerializer;
     }
 
-    private boolean isOtherState(Object value) {
+    private boolean isOtherDurableObject(Object value) {
         return value != root && SaveableSerializer.isOwner(value);
     }
 

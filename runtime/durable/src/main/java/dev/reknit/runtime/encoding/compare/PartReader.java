@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the saved contents of an object in a form that is the same in every process. It leaves out object numbers,
- * capacities and the order of hash tables. Not thread-safe.
+ * capacities and the order of hash tables. It reads an object by posing as the writer of its serializer: the {@code
+ * put} methods collect the values instead of encoding them. Not thread-safe.
  */
 final class PartReader extends StateWriter {
     /** The slot of the parts whose order has no meaning. */
@@ -51,12 +52,14 @@ final class PartReader extends StateWriter {
     List<Part> parts(Object object, boolean withFinalFields) {
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();
-        boolean isForm = Form.of(type) != null;
-        if (type.contents() != Contents.NONE && !isForm && (object instanceof Map || object instanceof Collection)) {
+        boolean isSerializedForm = Form.of(type) != null;
+        if (type.contents() != Contents.NONE
+                && !isSerializedForm
+                && (object instanceof Map || object instanceof Collection)) {
             return elements(object);
         }
         List<@Nullable Object> read = read(object, serializer);
-        if (isForm) {
+        if (isSerializedForm) {
             return ofForm(read);
         }
         boolean hasFields =
@@ -96,6 +99,7 @@ final class PartReader extends StateWriter {
     private static List<Part> ofForm(List<@Nullable Object> contents) {
         List<Part> parts = new ArrayList<>();
         for (Object each : contents) {
+            // The first value holds the bytes of the form. Their sum does not depend on their order.
             Object value = parts.isEmpty() && each instanceof String bytes
                     ? new Bits(
                             bytes.chars().mapToLong(one -> Digest.mix(1, one)).sum())
@@ -174,6 +178,7 @@ final class PartReader extends StateWriter {
 
     @Override
     public void putReference(@Nullable Object value) {
+        // As in the superclass, a bean or lock in a final field of a durable object counts as null.
         values.add(value != null && isGiven() && SaveableSerializer.isSupplied(value) ? null : value);
     }
 }

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of a class that cannot be saved. It throws an exception with the reason. */
+/**
+ * The serializer of a class that cannot be saved. It throws an exception with the reason, except for a comparator or
+ * clock that {@link ConstructorValues} can save as the name of its field.
+ */
 public final class RefusedSerializer extends Serializer {
     /** The remedy for a comparator. */
     public static final String AS_CONSTANT = "keep the comparator in a static final field, and use that field";
@@ -39,6 +42,7 @@ public final class RefusedSerializer extends Serializer {
         return new RefusedSerializer(type, "whose package is not open: " + OpenPackages.cure(level));
     }
 
+    /** Returns the reason and the remedy for a thread, stream or similar resource; null for any other class. */
     public static @Nullable String reason(Class<?> type) {
         for (Map.Entry<Class<?>, String> each : REASONS.entrySet()) {
             if (each.getKey().isAssignableFrom(type)) {

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and restores the objects of one class. There is one immutable instance for each class; see
- * {@code Serializers}.
+ * {@code Serializers}. Recovery creates an object by {@link #make}, sets its non-final fields by {@link #load}, and
+ * adds its <i>contents</i>, the elements or entries, by {@link #fill}. For an object that a constructor has already
+ * created, {@link #refill} and {@link #reload} replace the first two steps.
  */
 public abstract class Serializer {
     private static final AtomicInteger IDS = new AtomicInteger();
@@ -38,7 +40,7 @@ public abstract class Serializer {
     /**
      * Creates a serializer.
      *
-     * @param shapes the shapes, including their former names
+     * @param shapes the name and saved fields of each class in the hierarchy, including former names
      */
     public Serializer(Class<?> type, List<Shape> shapes, Descriptor descriptor) {
         this.isComparatorOrClock = type.getClassLoader() != null
@@ -64,7 +66,7 @@ public abstract class Serializer {
         return descriptor;
     }
 
-    /** Returns the serializer for a particular object, which is almost always this one. */
+    /** Returns the serializer for an object: this one, unless the object retains fields that its class has lost. */
     public Serializer of(Object object) {
         return UnknownFields.serializer(this, object);
     }
@@ -73,6 +75,7 @@ public abstract class Serializer {
     public void put(Object object, StateWriter to) {
         Serializer serializer = of(object);
         if (serializer.inline) {
+            // An inline value counts as one reference of its holder, so that errors name the right field.
             int references = to.references();
             to.putTag(Tag.VALUE);
             to.putClass(serializer);
@@ -98,17 +101,17 @@ public abstract class Serializer {
     public void load(Object made, StateReader from) {}
 
     /** Like {@link #load}, for an already constructed object. Fields that are not saved keep their values. */
-    public void reload(Object there, StateReader from) {
-        load(there, from);
+    public void reload(Object existing, StateReader from) {
+        load(existing, from);
     }
 
     /** Returns the accessible field at an index of the descriptor, for a class that is saved field by field. */
-    public Field field(int place) {
+    public Field field(int index) {
         throw new AssertionError(descriptor.name() + " has no fields");
     }
 
     /** Reads the final fields for an already constructed object. */
-    public void refill(Object there, StateReader from) {
+    public void refill(Object existing, StateReader from) {
         from.skipFinalFields();
     }
 
@@ -128,7 +131,7 @@ public abstract class Serializer {
     }
 
     /** Clears an existing object before it is filled. */
-    public void clear(Object there) {}
+    public void clear(Object existing) {}
 
     /**
      * Reads contents, up to the end of the input.

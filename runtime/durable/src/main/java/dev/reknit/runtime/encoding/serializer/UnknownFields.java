@@ -25,10 +25,10 @@ public final class UnknownFields {
                 Caffeine.newBuilder().weakKeys().build();
     }
 
-    private static final Map<Key, Serializer> FORMS = new ConcurrentHashMap<>();
+    private static final Map<Key, Serializer> EXTENDED_SERIALIZERS = new ConcurrentHashMap<>();
 
     /** Whether any object has had unknown fields. While this is false, the cache lookup is skipped. */
-    private static volatile boolean any;
+    private static volatile boolean anyAffected;
 
     /**
      * Whether any object of a class has had unknown fields. The cache lookup allocates, so it is skipped for all other
@@ -56,17 +56,19 @@ public final class UnknownFields {
 
     public static void keep(Object object, List<Kept> fields, @Nullable Object[] values) {
         AFFECTED.get(object.getClass()).set(true);
-        any = true;
+        anyAffected = true;
         Retained.CACHE.put(object, new UnknownFields(fields, values));
     }
 
     /** Returns the serializer for an object: that of its class, or an extended one if the object has unknown fields. */
     static Serializer serializer(Serializer serializer, Object object) {
-        if (!any || !AFFECTED.get(object.getClass()).get()) {
+        if (!anyAffected || !AFFECTED.get(object.getClass()).get()) {
             return serializer;
         }
         UnknownFields kept = Retained.CACHE.getIfPresent(object);
-        return kept == null ? serializer : FORMS.computeIfAbsent(new Key(serializer, kept.fields), Extended::new);
+        return kept == null
+                ? serializer
+                : EXTENDED_SERIALIZERS.computeIfAbsent(new Key(serializer, kept.fields), Extended::new);
     }
 
     /** Writes the fields of a class, followed by the unknown ones. */
@@ -79,8 +81,8 @@ public final class UnknownFields {
         }
 
         /**
-         * Appends the unknown fields as extra levels with their former class names, so that versions with those fields
-         * find them.
+         * Appends the unknown fields as extra levels (classes of the hierarchy), named after the classes that declared
+         * them, so that versions with those fields find them.
          */
         private static Descriptor extend(Descriptor own, List<Kept> more) {
             List<Shape> levels = new ArrayList<>(own.levels());
@@ -90,7 +92,7 @@ public final class UnknownFields {
                 if (last.name().equals(each.level())) {
                     fields.addAll(levels.remove(levels.size() - 1).fields());
                 }
-                fields.add(new Shape.Field(each.field().name(), each.field().type(), false));
+                fields.add(new Shape.Field(each.field().name(), each.field().type(), /* isFinal= */ false));
                 levels.add(new Shape(each.level(), List.of(), List.copyOf(fields)));
             }
             if (!levels.get(levels.size() - 1).name().equals(own.name())) {

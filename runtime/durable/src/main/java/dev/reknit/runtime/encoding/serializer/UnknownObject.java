@@ -34,15 +34,15 @@ public final class UnknownObject {
         return this == other
                 || (other instanceof UnknownObject that
                         && serializer.descriptor().kind().inline
-                        && identity().equals(that.identity()));
+                        && equalityKey().equals(that.equalityKey()));
     }
 
     @Override
     public int hashCode() {
-        return serializer.descriptor().kind().inline ? identity().hashCode() : System.identityHashCode(this);
+        return serializer.descriptor().kind().inline ? equalityKey().hashCode() : System.identityHashCode(this);
     }
 
-    private List<Object> identity() {
+    private List<Object> equalityKey() {
         Descriptor type = serializer.descriptor();
         return List.of(
                 type.name(),

@@ -46,6 +46,7 @@ public final class UnknownSerializer extends Serializer {
         }
     }
 
+    /** Writes a boxed value as the type with a class file's descriptor letter; {@code L} is any reference. */
     public static void put(char letter, @Nullable Object value, StateWriter to) {
         if (letter == 'Z' && value instanceof Boolean truth) {
             to.putBoolean(truth);
@@ -78,12 +79,13 @@ public final class UnknownSerializer extends Serializer {
             }
             return made;
         }
+        // An inline value is read at once. Any other object gets its non-final fields in load.
         int end = descriptor().kind().inline ? fields.size() : descriptor().finals();
-        take(made, from, 0, end);
+        readFields(made, from, 0, end);
         return made;
     }
 
-    private static void take(UnknownObject made, StateReader from, int first, int end) {
+    private static void readFields(UnknownObject made, StateReader from, int first, int end) {
         for (int i = first; i < end; i++) {
             made.fields[i] =
                     from.boxed(made.serializer.descriptor().fields().get(i).letter());
@@ -93,7 +95,7 @@ public final class UnknownSerializer extends Serializer {
     @Override
     public void load(Object made, StateReader from) {
         UnknownObject unknown = (UnknownObject) made;
-        take(unknown, from, descriptor().finals(), unknown.fields.length);
+        readFields(unknown, from, descriptor().finals(), unknown.fields.length);
     }
 
     @Override
@@ -109,25 +111,26 @@ public final class UnknownSerializer extends Serializer {
         ((UnknownObject) there).contents.clear();
     }
 
+    /** Applies stored changes by key to the contents of a map or set. */
     @Override
     public void change(Object made, StateReader from) {
         List<@Nullable Object> contents = ((UnknownObject) made).contents;
-        int width = descriptor().contents() == Contents.ENTRIES ? 2 : 1;
+        int valuesPerEntry = descriptor().contents() == Contents.ENTRIES ? 2 : 1;
         Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
-        for (int i = 0; i + width <= contents.size(); i += width) {
-            entries.put(contents.get(i), contents.get(i + width - 1));
+        for (int i = 0; i + valuesPerEntry <= contents.size(); i += valuesPerEntry) {
+            entries.put(contents.get(i), contents.get(i + valuesPerEntry - 1));
         }
         while (!from.atEnd()) {
             boolean present = from.takeBoolean();
             Object key = from.takeReference();
             if (present) {
-                entries.put(key, width == 2 ? from.takeReference() : key);
+                entries.put(key, valuesPerEntry == 2 ? from.takeReference() : key);
             } else {
                 entries.remove(key);
             }
         }
         contents.clear();
         entries.forEach(
-                (key, value) -> contents.addAll(Arrays.asList(key, value).subList(0, width)));
+                (key, value) -> contents.addAll(Arrays.asList(key, value).subList(0, valuesPerEntry)));
     }
 }

@@ -23,17 +23,18 @@ public final class AddedFields {
         if (!(serializer instanceof SaveableSerializer) || !from.graph().types().initializesAddedFields()) {
             return false;
         }
-        boolean any = false;
+        boolean needsSaving = false;
+        // Added final fields were already initialized when the object was created.
         for (int each : from.addedFinals()) {
-            any |= isConstructed || FieldInitializers.canInitialize(serializer.field(each));
+            needsSaving |= isConstructed || FieldInitializers.canInitialize(serializer.field(each));
         }
         for (int each : from.added()) {
-            any |= isConstructed || FieldInitializers.canInitialize(serializer.field(each));
+            needsSaving |= isConstructed || FieldInitializers.canInitialize(serializer.field(each));
             if (!isConstructed) {
                 FieldInitializers.initialize(serializer.field(each), made);
             }
         }
-        return any;
+        return needsSaving;
     }
 
     /** Returns whether recovery runs the initializer of an added field, in an object that it creates. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The serializer of an array: its length, then its elements. */
 public final class ArraySerializer extends Serializer {
-    private static final int PIECE = 1 << 14;
+    private static final int ELEMENTS_PER_CHUNK = 1 << 14;
 
     private final Class<?> component;
 
@@ -25,6 +25,7 @@ public final class ArraySerializer extends Serializer {
     }
 
     static Serializer of(Class<?> type) {
+        // The length is described as a final int field.
         return new ArraySerializer(type, Shape.parse(name(type) + "\n=length I"), contents(type.getComponentType()));
     }
 
@@ -56,16 +57,16 @@ public final class ArraySerializer extends Serializer {
         to.putInt(length);
         if (array instanceof @Nullable Object[] elements) {
             for (Object each : elements) {
-                to.between();
+                to.between(); // The record may be split here.
                 to.putReference(each);
             }
             return;
         }
-        int size = descriptor().contents().size;
-        for (int from = 0; from < length; from += PIECE) {
-            to.between();
-            int count = Math.min(PIECE, length - from);
-            Primitives.copyOut(array, from, count, to.room(count * size), to);
+        int elementBytes = descriptor().contents().size;
+        for (int from = 0; from < length; from += ELEMENTS_PER_CHUNK) {
+            to.between(); // The record may be split here.
+            int count = Math.min(ELEMENTS_PER_CHUNK, length - from);
+            Primitives.copyOut(array, from, count, to.room(count * elementBytes), to);
         }
     }
 
@@ -74,12 +75,13 @@ public final class ArraySerializer extends Serializer {
         return Array.newInstance(component, from.takeLength());
     }
 
+    /** Checks that the array which a constructor has put into a final field has the saved length. */
     @Override
-    public void refill(Object there, StateReader from) {
+    public void refill(Object existing, StateReader from) {
         int length = from.takeLength();
-        if (length != Array.getLength(there)) {
+        if (length != Array.getLength(existing)) {
             throw new StateReadException(
-                    "A final field refers to an array of " + Array.getLength(there)
+                    "A final field refers to an array of " + Array.getLength(existing)
                             + " elements, and the saved state has one of " + length
                             + " for it. Create it with that length in the constructor, or set @Checkpointed(recoverFinals = true).");
         }

@@ -42,17 +42,17 @@ public final class CallNumbers extends Numbers {
             objects = Arrays.copyOf(objects, count * 2);
             slots = new int[count * 4];
             for (int i = 0; i < count; i++) {
-                place(i + 1);
+                addToHashTable(i + 1);
             }
         }
         objects[count++] = object;
         if (slots.length != 0) {
-            place(count);
+            addToHashTable(count);
         }
         return count;
     }
 
-    private void place(int number) {
+    private void addToHashTable(int number) {
         Object object = objects[number - 1];
         int mask = slots.length - 1;
         int at = object == null ? 0 : hash(object) & mask;

@@ -26,15 +26,15 @@ public final class ChangedFields {
     private final FieldMapping mapping;
 
     /** The offsets at which the stored fields begin, followed by the offset at which the last field ends. */
-    private final int[] places;
+    private final int[] offsets;
 
-    private int next;
+    private int nextField;
 
     /** Locates the stored fields, and leaves the input at the first one. */
     public ChangedFields(StoredClass type, FieldMapping mapping, StateReader in, Scan scan) {
         this.type = type;
         this.mapping = mapping;
-        places = scan.offsets(type.descriptor, in);
+        offsets = scan.offsets(type.descriptor, in);
         if (mapping.unknown().length > 0
                 || mapping.today().size() > mapping.stored().size()) {
             in.graph().skippedField();
@@ -43,36 +43,36 @@ public final class ChangedFields {
 
     /** Returns the value for the next current field, converted to its type; null if none was stored. */
     public @Nullable Object take(StateReader in) {
-        if (next >= mapping.sources().length) {
+        if (nextField >= mapping.sources().length) {
             throw in.damaged("more fields asked for than there are");
         }
-        Shape.Field today = mapping.today().get(next);
+        Shape.Field current = mapping.today().get(nextField);
         if (!goToNext(in)) {
             return null;
         }
-        Shape.Field then = mapping.stored().get(mapping.sources()[next - 1]);
-        Object value = then.letter() == 'L' && !then.type().equals(today.type())
-                ? in.graph().retyped(in, type.descriptor.name() + '.' + today.name(), today.type())
-                : in.boxed(then.letter());
-        if (value == null && today.letter() != 'L') {
+        Shape.Field stored = mapping.stored().get(mapping.sources()[nextField - 1]);
+        Object value = stored.letter() == 'L' && !stored.type().equals(current.type())
+                ? in.graph().retyped(in, type.descriptor.name() + '.' + current.name(), current.type())
+                : in.boxed(stored.letter());
+        if (value == null && current.letter() != 'L') {
             throw new StateReadException("The saved state has null for the field " + type.descriptor.name() + '.'
-                    + today.name() + ", which is of type " + today.type() + " now. Give it the type it had: "
-                    + then.type() + '.');
+                    + current.name() + ", which is of type " + current.type() + " now. Give it the type it had: "
+                    + stored.type() + '.');
         }
         if (value != null
-                && then.letter() == 'L'
-                && Conversion.letter(today.type()) == 'L'
-                && !then.type().equals(today.type())
-                && !isInstance(value.getClass(), today.type())) {
-            throw new StateReadException("The field " + type.descriptor.name() + '.' + today.name() + " has the type "
-                    + Conversion.name(today.type()) + " now, but its saved value is a "
+                && stored.letter() == 'L'
+                && Conversion.letter(current.type()) == 'L'
+                && !stored.type().equals(current.type())
+                && !isInstance(value.getClass(), current.type())) {
+            throw new StateReadException("The field " + type.descriptor.name() + '.' + current.name() + " has the type "
+                    + Conversion.name(current.type()) + " now, but its saved value is a "
                     + Serializers.of(value).descriptor().name()
                     + (value instanceof Collection
                             ? ". A List or Set is converted only if it is a collection of the JDK and nothing else refers to it. "
                             : ". ")
                     + REMEDY);
         }
-        return Conversion.to(Conversion.letter(today.type()), value, today);
+        return Conversion.to(Conversion.letter(current.type()), value, current);
     }
 
     private static boolean isInstance(@Nullable Class<?> type, String descriptor) {
@@ -88,11 +88,11 @@ public final class ChangedFields {
 
     /** Positions the input at the stored value of the next current field. Returns false if none was stored. */
     public boolean goToNext(StateReader in) {
-        int source = mapping.sources()[next++];
+        int source = mapping.sources()[nextField++];
         if (source < 0) {
             return false;
         }
-        in.at = places[source];
+        in.at = offsets[source];
         return true;
     }
 
@@ -109,7 +109,7 @@ public final class ChangedFields {
 
     /** Skips to the non-final fields. */
     public void passFinalFields() {
-        next = mapping.finals();
+        nextField = mapping.finals();
     }
 
     /** Retains the stored fields that match no current field, except those that are ephemeral now. */
@@ -122,14 +122,15 @@ public final class ChangedFields {
         for (int each : mapping.unknown()) {
             Shape.Field field = mapping.stored().get(each);
             Field now = ResolvedClass.of(type).unsaved(field);
-            in.at = places[each];
+            in.at = offsets[each];
+            // The field is unsaved only because the agent now weaves its package, so a value must not be lost silently.
             if (now != null && UnsavedFields.isAssumedTransient(now)) {
                 if (!UnsavedFields.isDefault(now, in.boxed(field.letter()))) {
                     throw UnsavedFields.undeclared(now);
                 }
             } else if (now == null || DeclaredField.role(now) != FieldRole.EPHEMERAL) {
                 values.add(in.boxed(field.letter()));
-                fields.add(new UnknownFields.Kept(levelOf(field), field));
+                fields.add(new UnknownFields.Kept(declaringClassName(field), field));
             }
         }
         if (!fields.isEmpty()) {
@@ -137,7 +138,7 @@ public final class ChangedFields {
         }
     }
 
-    private String levelOf(Shape.Field field) {
+    private String declaringClassName(Shape.Field field) {
         return type.descriptor.levels().stream()
                 .filter(level -> level.fields().stream().anyMatch(each -> each == field))
                 .findFirst()
@@ -147,6 +148,6 @@ public final class ChangedFields {
 
     /** Returns the offset at which the stored fields end. */
     public int end() {
-        return places[places.length - 1];
+        return offsets[offsets.length - 1];
     }
 }

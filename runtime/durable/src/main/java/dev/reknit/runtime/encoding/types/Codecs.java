@@ -13,6 +13,7 @@ public final class Codecs {
     private static final Map<String, Serializer> BY_NAME = new HashMap<>();
 
     static {
+        // The codecs of the context class loader take precedence over those of Reknit's own loader.
         for (StateCodec<?> each : ServiceLoader.load(StateCodec.class)) {
             add(each);
         }

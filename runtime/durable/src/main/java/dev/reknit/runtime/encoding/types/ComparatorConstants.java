@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * matches only if it holds the very object. Thread-safe.
  */
 public final class ComparatorConstants {
-    /** The index in the {@link Name} of a constant. */
+    /** The {@link Name#index} of a comparator that the named field holds itself. */
     private static final int CONSTANT = -1;
 
-    /** The index in the name of a comparator that a constant reverses, which {@code CONSTANT.reversed()} returns. */
+    /** The {@link Name#index} of a comparator whose reverse the named field holds. */
     private static final int REVERSED = -2;
 
     private static final Class<?> REVERSING =
@@ -73,7 +73,7 @@ public final class ComparatorConstants {
     /** Returns the name of a comparator; null if no constant holds it. */
     public static @Nullable Name find(Object comparator, @Nullable StateTypes types) {
         Set<Class<?>> owners = new LinkedHashSet<>();
-        addAuthors(comparator, owners);
+        addDefiningClasses(comparator, owners);
         for (Class<?> each : types == null ? List.<Class<?>>of() : types.classes()) {
             addNest(each, owners);
         }
@@ -90,20 +90,21 @@ public final class ComparatorConstants {
     }
 
     /** Adds the classes whose code has created a comparator, or the lambdas that the JDK has composed it of. */
-    private static void addAuthors(@Nullable Object part, Set<Class<?>> owners) {
+    private static void addDefiningClasses(@Nullable Object part, Set<Class<?>> owners) {
         if (part instanceof SerializedLambda lambda) {
             for (int i = 0; i < lambda.getCapturedArgCount(); i++) {
-                addAuthors(lambda.getCapturedArg(i), owners);
+                addDefiningClasses(lambda.getCapturedArg(i), owners);
             }
         } else if (part instanceof Object[] captured) {
             for (Object each : captured) {
-                addAuthors(each instanceof Object[] ? null : each, owners);
+                addDefiningClasses(each instanceof Object[] ? null : each, owners);
             }
         } else if (part != null && !StateTypes.isPlatform(part.getClass())) {
             Class<?> outer = part.getClass().getEnclosingClass();
             addNest(outer == null ? part.getClass() : outer, owners);
         } else if (part instanceof Comparator && part instanceof Serializable) {
-            Shown.by(part).forEach(each -> addAuthors(each, owners));
+            // Serialization reveals the fields of a JDK comparator, which reflection cannot access.
+            Shown.by(part).forEach(each -> addDefiningClasses(each, owners));
         }
     }
 

@@ -57,7 +57,7 @@ public final class ComparatorSearch {
                 Object next = to.queue().take();
                 Serializer serializer = Serializers.of(next);
                 if (serializer instanceof ElementsSerializer || serializer instanceof EntriesSerializer) {
-                    serializer.writeFields(next, 0, to);
+                    serializer.writeFields(next, /* size= */ 0, to); // The comparator, but no elements.
                 } else if (!next.getClass().isArray() && !isDurable(serializer)) {
                     serializer.write(next, to);
                 }
@@ -69,7 +69,7 @@ public final class ComparatorSearch {
         }
     }
 
-    /** Returns whether a value is a clock, or leads to no mutable object that a name would fail to save. */
+    /** Returns whether saving only the name of a value loses no data: it is a clock, or deeply immutable. */
     public static boolean hasNothingToSave(Object value) {
         if (value instanceof InstantSource) {
             return true;
@@ -111,6 +111,7 @@ public final class ComparatorSearch {
         return serializer instanceof RefusedSerializer || !serializer.isComparatorOrClock;
     }
 
+    /** Returns whether a value is a clock, or a comparator that declares no mutable field. */
     private static boolean isNameable(Object value) {
         return value instanceof InstantSource
                 || (value instanceof Comparator

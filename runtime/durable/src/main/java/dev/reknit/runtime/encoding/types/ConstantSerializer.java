@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * classes whose fields are all final.
  */
 public final class ConstantSerializer extends Serializer {
-    private static final Shape.Field NAME = new Shape.Field("constant", "Ljava/lang/String;", true);
+    private static final Shape.Field NAME = new Shape.Field("constant", "Ljava/lang/String;", /* isFinal= */ true);
 
-    private static final ClassValue<ConstantSerializer> FORMS = new ClassCache<>() {
+    private static final ClassValue<ConstantSerializer> BY_CLASS = new ClassCache<>() {
         @Override
         protected ConstantSerializer computeValue(Class<?> type) {
             Shape own = Serializers.of(type)
@@ -73,7 +73,7 @@ public final class ConstantSerializer extends Serializer {
     }
 
     public static ConstantSerializer of(Class<?> type) {
-        return FORMS.get(type);
+        return BY_CLASS.get(type);
     }
 
     /** Returns whether a descriptor was written by this kind of serializer. */
@@ -86,7 +86,7 @@ public final class ConstantSerializer extends Serializer {
      * such a constant.
      */
     public static @Nullable Serializer ofConstant(Object object) {
-        for (Class<?> each = object.getClass(); hasFields(each); each = each.getSuperclass()) {
+        for (Class<?> each = object.getClass(); isSavedByFields(each); each = each.getSuperclass()) {
             if (of(each).names.containsKey(object)) {
                 return of(each);
             }
@@ -94,13 +94,13 @@ public final class ConstantSerializer extends Serializer {
         return null;
     }
 
-    private static boolean hasFields(Class<?> type) {
+    private static boolean isSavedByFields(Class<?> type) {
         return Saveable.class.isAssignableFrom(type) || Serializers.of(type) instanceof FieldsSerializer;
     }
 
     /** Returns whether a class or a superclass has such constants. */
     static boolean hasAny(Class<?> type) {
-        for (Class<?> each = type; hasFields(each); each = each.getSuperclass()) {
+        for (Class<?> each = type; isSavedByFields(each); each = each.getSuperclass()) {
             if (!of(each).names.isEmpty()) {
                 return true;
             }
@@ -129,7 +129,7 @@ public final class ConstantSerializer extends Serializer {
         }
         Object successor = JacksonFactories.successor(type(), name);
         if (successor != null) {
-            from.graph().outdated();
+            from.graph().outdated(); // The replacement is not in any checkpoint yet.
             return successor;
         }
         throw new StateReadException("The saved state has the constant " + type().getName() + '.' + name

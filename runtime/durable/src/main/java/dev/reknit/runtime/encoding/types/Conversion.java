@@ -23,6 +23,7 @@ public final class Conversion {
 
     private Conversion() {}
 
+    /** Returns the first letter of a type descriptor; for a box, that of its primitive type. */
     public static char letter(String type) {
         return BOXES.getOrDefault(type, type.charAt(0));
     }
@@ -33,17 +34,19 @@ public final class Conversion {
     }
 
     /** Throws if a field's stored values may not fit its current type. Objects are checked when they are loaded. */
-    static void check(String owner, Shape.Field now, Shape.Field then) {
-        char from = letter(then.type());
-        char to = letter(now.type());
-        boolean wider = WIDER.containsKey(from) && WIDER.containsKey(to)
+    static void check(String owner, Shape.Field current, Shape.Field stored) {
+        char from = letter(stored.type());
+        char to = letter(current.type());
+        // Primitives and boxes may widen, or become a supertype such as Number. Nothing else may become one.
+        boolean fits = WIDER.containsKey(from) && WIDER.containsKey(to)
                 ? isWider(from, to)
-                : !WIDER.containsKey(to) && (!WIDER.containsKey(from) || isGeneral(now.type()));
-        if (!wider) {
-            throw new StateReadException("Field " + owner + '.' + now.name() + " is " + name(now.type()) + " and was "
-                    + name(then.type()) + " in the saved state, and not all values can be converted. Make it "
-                    + name(then.type()) + " again; or leave \"" + name(then.type()) + ' ' + now.name()
-                    + "\" as it was, give the new field another name, and set it from the old one.");
+                : !WIDER.containsKey(to) && (!WIDER.containsKey(from) || acceptsBoxedValues(current.type()));
+        if (!fits) {
+            throw new StateReadException(
+                    "Field " + owner + '.' + current.name() + " is " + name(current.type()) + " and was "
+                            + name(stored.type()) + " in the saved state, and not all values can be converted. Make it "
+                            + name(stored.type()) + " again; or leave \"" + name(stored.type()) + ' ' + current.name()
+                            + "\" as it was, give the new field another name, and set it from the old one.");
         }
     }
 
@@ -63,7 +66,7 @@ public final class Conversion {
         };
     }
 
-    private static boolean isGeneral(String type) {
+    private static boolean acceptsBoxedValues(String type) {
         return type.equals("Ljava/lang/Object;")
                 || type.equals("Ljava/lang/Number;")
                 || type.equals("Ljava/lang/Comparable;")

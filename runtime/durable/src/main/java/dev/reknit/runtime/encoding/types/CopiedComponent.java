@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A collection that a record's constructor has copied. If its elements refer back to the record, they were still
  * missing when the copy was made.
  *
- * @param size the size of the constructor's argument at that time; -1 if it is not a collection
+ * @param size the size of the constructor's argument, {@code given}, at that time; -1 if it is not a collection
  */
 public record CopiedComponent(
         Field component, @Nullable Object given, @Nullable Object copy, int size) {

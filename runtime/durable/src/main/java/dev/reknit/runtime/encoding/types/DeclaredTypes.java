@@ -18,7 +18,7 @@ import java.util.Set;
  */
 public final class DeclaredTypes {
     private final Set<Class<?>> found = new LinkedHashSet<>();
-    private final Deque<Class<?>> open = new ArrayDeque<>();
+    private final Deque<Class<?>> pending = new ArrayDeque<>();
     private final Set<Type> seen = new LinkedHashSet<>();
 
     private DeclaredTypes() {}
@@ -26,8 +26,8 @@ public final class DeclaredTypes {
     public static Set<Class<?>> from(Iterable<Class<?>> start) {
         DeclaredTypes types = new DeclaredTypes();
         start.forEach(types::add);
-        while (!types.open.isEmpty()) {
-            types.visit(types.open.remove());
+        while (!types.pending.isEmpty()) {
+            types.visit(types.pending.remove());
         }
         return types.found;
     }
@@ -36,7 +36,7 @@ public final class DeclaredTypes {
         if (type.isArray()) {
             add(type.getComponentType());
         } else if (!type.isPrimitive() && type.getClassLoader() != null && found.add(type)) {
-            open.add(type);
+            pending.add(type);
         }
     }
 
@@ -48,7 +48,7 @@ public final class DeclaredTypes {
                 }
             }
             for (Field each : type.getDeclaredFields()) {
-                // An ephemeral field also declares its type, unless it is transient.
+                // Even an @Ephemeral field counts. Only static fields and unsaved transient ones do not.
                 DeclaredField declared = new DeclaredField(each);
                 if (!declared.isStatic() && (!declared.isTransient() || !FieldsSerializer.isDropped(each, type))) {
                     add(each.getGenericType());

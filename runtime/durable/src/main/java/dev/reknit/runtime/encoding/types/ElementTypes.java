@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The stored elements may have had other types: numbers are widened like fields, and any other mismatch is rejected.
  */
 public final class ElementTypes {
+    /** The field or parameter, for error messages. */
     private final Variable variable;
+
     private boolean converted;
 
     public ElementTypes(Variable variable) {
@@ -39,7 +41,7 @@ public final class ElementTypes {
      */
     public @Nullable Object convert(ResolvedType declared, @Nullable Object value) {
         return value == null || declared.raw().isInstance(value)
-                ? contents(declared, value)
+                ? convertContents(declared, value)
                 : widened(declared.raw(), value);
     }
 
@@ -54,16 +56,17 @@ public final class ElementTypes {
     }
 
     @SuppressWarnings("unchecked") // The element types are checked here.
-    private @Nullable Object contents(ResolvedType declared, @Nullable Object value) {
+    private @Nullable Object convertContents(ResolvedType declared, @Nullable Object value) {
         if (declared.arguments().isEmpty()) {
             return value;
         }
         List<ResolvedType> arguments = declared.argumentsAs(container(value));
         try {
             if (value instanceof Map<?, ?> map && arguments.size() == 2) {
-                return entries(arguments.get(0), arguments.get(1), (Map<@Nullable Object, @Nullable Object>) map);
+                return convertEntries(
+                        arguments.get(0), arguments.get(1), (Map<@Nullable Object, @Nullable Object>) map);
             } else if (value instanceof Collection<?> all && arguments.size() == 1) {
-                return elements(arguments.get(0), (Collection<@Nullable Object>) all);
+                return convertElements(arguments.get(0), (Collection<@Nullable Object>) all);
             } else if (value instanceof Optional<?> optional && arguments.size() == 1) {
                 Object now = convert(arguments.get(0), optional.orElse(null));
                 return now == optional.orElse(null) ? value : Optional.ofNullable(now);
@@ -92,12 +95,13 @@ public final class ElementTypes {
         return value instanceof Optional ? Optional.class : Void.class;
     }
 
-    private Object entries(ResolvedType key, ResolvedType value, Map<@Nullable Object, @Nullable Object> map) {
-        boolean other = false;
+    private Object convertEntries(ResolvedType key, ResolvedType value, Map<@Nullable Object, @Nullable Object> map) {
+        boolean anyReplaced = false;
         for (Map.Entry<@Nullable Object, @Nullable Object> each : map.entrySet()) {
-            other |= convert(key, each.getKey()) != each.getKey() || convert(value, each.getValue()) != each.getValue();
+            anyReplaced |=
+                    convert(key, each.getKey()) != each.getKey() || convert(value, each.getValue()) != each.getValue();
         }
-        if (!other) {
+        if (!anyReplaced) {
             return map;
         }
         List<@Nullable Object> now = new ArrayList<>();
@@ -105,7 +109,7 @@ public final class ElementTypes {
             now.add(convert(key, one));
             now.add(convert(value, another));
         });
-        Map<@Nullable Object, @Nullable Object> into = isFixed(map) ? new HashMap<>() : map;
+        Map<@Nullable Object, @Nullable Object> into = isImmutable(map) ? new HashMap<>() : map;
         into.clear();
         for (int i = 0; i < now.size(); i += 2) {
             into.put(now.get(i), now.get(i + 1));
@@ -113,17 +117,17 @@ public final class ElementTypes {
         return into == map ? map : Map.copyOf(into);
     }
 
-    private Object elements(ResolvedType declared, Collection<@Nullable Object> all) {
-        boolean other = false;
+    private Object convertElements(ResolvedType declared, Collection<@Nullable Object> all) {
+        boolean anyReplaced = false;
         for (Object each : all) {
-            other |= convert(declared, each) != each;
+            anyReplaced |= convert(declared, each) != each;
         }
-        if (!other) {
+        if (!anyReplaced) {
             return all;
         }
         List<@Nullable Object> now = new ArrayList<>();
         all.forEach(each -> now.add(convert(declared, each)));
-        if (isFixed(all)) {
+        if (isImmutable(all)) {
             return all instanceof Set ? Set.copyOf(now) : now.stream().toList();
         }
         all.clear();
@@ -131,7 +135,7 @@ public final class ElementTypes {
         return all;
     }
 
-    private static boolean isFixed(Object collection) {
+    private static boolean isImmutable(Object collection) {
         return Serializers.of(collection) instanceof ImmutableCollectionSerializers serializer
                 && serializer.descriptor().isFixed();
     }

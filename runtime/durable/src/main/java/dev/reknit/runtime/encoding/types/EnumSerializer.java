@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of an enum: its constants by name. */
+/**
+ * The serializer of an enum. A constant is stored as an index into the names in the stored descriptor, so constants may
+ * be reordered.
+ */
 public final class EnumSerializer extends Serializer {
     private final Object[] constants;
 
@@ -47,6 +50,7 @@ public final class EnumSerializer extends Serializer {
         to.putCount(((Enum<?>) object).ordinal());
     }
 
+    /** Always throws: valid data has constants inline, where {@link ResolvedClass#constant} reads them. */
     @Override
     public Object make(StateReader from) {
         throw from.damaged("a constant that is written as an object");

@@ -46,7 +46,7 @@ public final class FieldDifferences {
         }
         Class<?> now = resolved.serializer(types).type();
         for (int i = 0; now.isRecord() && i < mapping.sources().length; i++) {
-            if (mapping.sources()[i] < 0) {
+            if (mapping.sources()[i] < 0) { // The component was not stored.
                 to.accept(new Difference(
                         Effect.UNSET,
                         now.getName() + '.' + mapping.today().get(i).name(),
@@ -76,10 +76,10 @@ public final class FieldDifferences {
                 || now.type() != made.getClass()) {
             return;
         }
-        List<Field> skipped = UnsavedFields.added(mapping, now, types);
+        List<Field> withSkippedInitializer = UnsavedFields.added(mapping, now, types);
         for (int i = 0; i < mapping.sources().length; i++) {
             if (mapping.sources()[i] >= 0) {
-                continue;
+                continue; // The field was stored.
             }
             Field field = now.field(i);
             String subject = now.type().getName() + '.' + field.getName();
@@ -90,7 +90,7 @@ public final class FieldDifferences {
                                 subject,
                                 "The field gets its initial value. If it depends on stored data, set it in an @AfterRecovery method."));
             } else if (UnsavedFields.isDefault(field, Instances.get(field, made))) {
-                boolean isSkipped = skipped.contains(field);
+                boolean isSkipped = withSkippedInitializer.contains(field);
                 to.accept(
                         isSkipped || Modifier.isFinal(field.getModifiers())
                                 ? new Difference(Effect.UNSET, subject, adviceForUnset(field), isSkipped || isStrict)

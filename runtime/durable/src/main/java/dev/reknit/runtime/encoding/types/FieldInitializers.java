@@ -24,10 +24,10 @@ public final class FieldInitializers {
      */
     private static final String INITIAL = "reknit$initial$";
 
-    private static final Initializers INITIALIZERS = new Initializers(INITIAL);
+    private static final Initializers OF_FINAL_FIELDS = new Initializers(INITIAL);
 
     /** The initializers of non-final fields, whose values a constructor may overwrite. */
-    private static final Initializers DEFAULTS = new Initializers("reknit$default$");
+    private static final Initializers OF_NON_FINAL_FIELDS = new Initializers("reknit$default$");
 
     private static final class Initializers extends ClassValue<Map<String, Method>> {
         private final String prefix;
@@ -51,7 +51,7 @@ public final class FieldInitializers {
 
     private FieldInitializers() {}
 
-    /** Gives a field that the stored object lacks the value of its initializer, if that can run alone. */
+    /** Sets a field to the value of its initializer, if that {@linkplain #canInitialize can run alone}. */
     public static void initialize(Field field, Object holder) {
         if (canInitialize(field)) {
             Instances.set(field, holder, evaluate(initializers(field), field.getDeclaringClass(), field.getName()));
@@ -66,20 +66,21 @@ public final class FieldInitializers {
 
     /** Returns whether the weaver has copied the initializer of a final field. */
     public static boolean hasFinal(Class<?> owner, String field) {
-        return INITIALIZERS.get(owner).containsKey(field);
+        return OF_FINAL_FIELDS.get(owner).containsKey(field);
     }
 
     static @Nullable Object evaluateFinal(Class<?> owner, String field) {
-        return evaluate(INITIALIZERS, owner, field);
+        return evaluate(OF_FINAL_FIELDS, owner, field);
     }
 
     private static Initializers initializers(Field field) {
-        return Modifier.isFinal(field.getModifiers()) ? INITIALIZERS : DEFAULTS;
+        return Modifier.isFinal(field.getModifiers()) ? OF_FINAL_FIELDS : OF_NON_FINAL_FIELDS;
     }
 
     private static @Nullable Object evaluate(Initializers methods, Class<?> owner, String field) {
         try {
             Object value = Objects.requireNonNull(methods.get(owner).get(field)).invoke(null);
+            // As a woven constructor does, name the comparators and clocks, and make a lock object saveable.
             if (!ComparatorSearch.all(value).isEmpty()) {
                 ConstructorValues.assigned(value, owner, field);
             }

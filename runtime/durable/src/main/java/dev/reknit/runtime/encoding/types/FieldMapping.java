@@ -77,10 +77,10 @@ public record FieldMapping(
     /** Returns the fields in the order of {@link Descriptor#fields}. */
     private static List<Declared> inOrder(List<Shape> levels) {
         List<Declared> fields = new ArrayList<>();
-        for (boolean first : new boolean[] {true, false}) {
+        for (boolean isFinal : new boolean[] {true, false}) {
             for (Shape level : levels) {
                 for (Shape.Field each : level.fields()) {
-                    if (each.isFinal() == first) {
+                    if (each.isFinal() == isFinal) {
                         fields.add(new Declared(level, each));
                     }
                 }
@@ -114,17 +114,18 @@ public record FieldMapping(
      * @throws StateReadException if several remaining fields have the same name
      */
     private static void matchMoved(List<Declared> current, List<Declared> stored, int[] sources, boolean[] taken) {
-        int[] open = IntStream.range(0, taken.length).filter(i -> !taken[i]).toArray();
+        int[] unmatched =
+                IntStream.range(0, taken.length).filter(i -> !taken[i]).toArray();
         for (int i = 0; i < sources.length; i++) {
             if (sources[i] >= 0) {
                 continue;
             }
             Shape.Field field = current.get(i).field;
-            int[] found = IntStream.of(open)
+            int[] found = IntStream.of(unmatched)
                     .filter(each -> field.name().equals(stored.get(each).field.name()))
                     .toArray();
             if (found.length == 0) {
-                found = IntStream.of(open)
+                found = IntStream.of(unmatched)
                         .filter(each -> field.isNamed(stored.get(each).field.name()))
                         .limit(1)
                         .toArray();

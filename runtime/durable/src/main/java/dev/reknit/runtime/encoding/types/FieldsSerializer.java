@@ -30,8 +30,9 @@ public final class FieldsSerializer extends Serializer {
     /** The saved fields, in the order of the descriptor. */
     private final List<Field> fields;
 
-    private final int finals;
-    private volatile @Nullable Boolean constants;
+    private final int finalFieldCount;
+    /** Whether some instances are constants, which are saved by name; null until the first write. */
+    private volatile @Nullable Boolean hasConstants;
 
     FieldsSerializer(Class<?> type) {
         this(type, levels(type).stream().map(each -> shape(each, type)).toList());
@@ -46,7 +47,7 @@ public final class FieldsSerializer extends Serializer {
                 .flatMap(each -> saved(each, type))
                 .sorted(Comparator.comparing(each -> !Modifier.isFinal(each.getModifiers())))
                 .toList();
-        this.finals = descriptor().finals();
+        this.finalFieldCount = descriptor().finals();
     }
 
     /** Returns a class and its superclasses outside the JDK, the highest first. */
@@ -65,7 +66,7 @@ public final class FieldsSerializer extends Serializer {
     /** Returns whether an instance field is not saved in an object of the given class, woven or not. */
     public static boolean isDropped(Field field, Class<?> type) {
         FieldRole role = CapturableTypes.role(field, type);
-        // Nothing would fill a pool after recovery, so saving it must fail.
+        // Nothing would fill a redundant field (a pool) after recovery, so saving it must fail.
         return !role.isSaved() && role != FieldRole.POOL;
     }
 
@@ -83,12 +84,12 @@ public final class FieldsSerializer extends Serializer {
     }
 
     /** Rejects a stored object if the library has both dropped and added fields, since it may have renamed one. */
-    void checkReadable(Descriptor then) {
+    void checkReadable(Descriptor stored) {
         FieldMapping mapping =
-                then.kind() == Kind.OBJECT ? FieldMapping.between(then, type().getName(), shapes()) : null;
+                stored.kind() == Kind.OBJECT ? FieldMapping.between(stored, type().getName(), shapes()) : null;
         if (mapping != null
                 && !mapping.lost().isEmpty()
-                && IntStream.of(mapping.sources()).anyMatch(each -> each < 0)
+                && IntStream.of(mapping.sources()).anyMatch(each -> each < 0) // An added field.
                 && CapturableTypes.isLibrary(type())) {
             throw new StateReadException(
                     "The saved state has a " + type().getName() + " with the fields " + mapping.lost()
@@ -104,10 +105,10 @@ public final class FieldsSerializer extends Serializer {
 
     @Override
     public void put(Object object, StateWriter to) {
-        Boolean any = constants;
+        Boolean any = hasConstants;
         if (any == null) {
-            any = finals == fields.size() && ConstantSerializer.hasAny(type());
-            constants = any;
+            any = finalFieldCount == fields.size() && ConstantSerializer.hasAny(type());
+            hasConstants = any;
         }
         Serializer constant = any ? ConstantSerializer.ofConstant(object) : null;
         if (constant != null) {
@@ -128,34 +129,35 @@ public final class FieldsSerializer extends Serializer {
     public Object make(StateReader from) {
         Object made = Instances.blank(type());
         from.constructing(made);
-        take(made, 0, finals, from);
+        readFields(made, 0, finalFieldCount, from);
         return made;
     }
 
     @Override
     public void load(Object made, StateReader from) {
-        take(made, finals, fields.size(), from);
+        readFields(made, finalFieldCount, fields.size(), from);
     }
 
     @Override
-    public void reload(Object there, StateReader from) {
-        SaveableSerializer.keepAdded(this, there, from);
+    public void reload(Object existing, StateReader from) {
+        SaveableSerializer.keepAdded(this, existing, from);
     }
 
-    private void take(Object object, int first, int end, StateReader from) {
+    private void readFields(Object object, int first, int end, StateReader from) {
         @Nullable Object[] values = from.takeAll(descriptor().fields().subList(first, end));
         for (int i = first; i < end; i++) {
             Instances.set(fields.get(i), object, values[i - first]);
         }
     }
 
+    /** Restores the objects in the final fields of a constructed object. Primitives keep their values. */
     @Override
-    public void refill(Object there, StateReader from) {
-        for (int i = 0; i < finals; i++) {
+    public void refill(Object existing, StateReader from) {
+        for (int i = 0; i < finalFieldCount; i++) {
             if (fields.get(i).getType().isPrimitive()) {
                 @Nullable Object[] unused = from.takeAll(descriptor().fields().subList(i, i + 1));
             } else {
-                from.refill(Instances.get(fields.get(i), there));
+                from.refill(Instances.get(fields.get(i), existing));
             }
         }
     }

@@ -18,8 +18,9 @@ public final class FixedObjects {
         if (!Serializers.of(start).descriptor().isFixed()) {
             return false;
         }
+        // Encoding an object queues those that it refers to. The bytes are discarded.
         StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
-        to.trace(new ReferencePath());
+        to.trace(new ReferencePath()); // Makes the writer throw a Refusal for an unsaveable value.
         to.putObject(start);
         try {
             while (!to.queue().isEmpty()) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The stream from which a library class's Java deserialization code reads what a {@link FormOutput} has recorded. */
 final class FormInput extends ObjectInputStream {
-    /** The dropped fields that were reported. */
-    private static final Set<String> DROPPED = ConcurrentHashMap.newKeySet();
+    /** The stored fields that their classes no longer read, so that each is reported once. */
+    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     /** The other primitive types that represent every value of a boxed type exactly. */
     private static final Map<Class<?>, Set<Class<?>>> WIDER = Map.of(
@@ -41,13 +41,14 @@ final class FormInput extends ObjectInputStream {
     private final List<Validation> validations;
 
     private final Object target;
+    /** The one class in the hierarchy of the target whose data this stream supplies. */
     private final SerialClass.Level level;
 
     /** The result of {@link #readFields}; null until that is called. */
     private @Nullable Fields byName;
 
-    private boolean hasDropped;
-    private boolean hasDefaulted;
+    private boolean hasDroppedField;
+    private boolean hasMissingField;
 
     /** The recording of one class. */
     record Recording(Map<String, @Nullable Object> fields, byte[] data, List<@Nullable Object> objects) {}
@@ -87,7 +88,7 @@ final class FormInput extends ObjectInputStream {
         if (in.byName != null && !LibraryTypes.isKnown(target.getClass())) {
             in.byName.reportUnread();
         }
-        return !in.hasDropped && !in.hasDefaulted && !in.objects.hasNext() && in.data.available() == 0;
+        return !in.hasDroppedField && !in.hasMissingField && !in.objects.hasNext() && in.data.available() == 0;
     }
 
     @Override
@@ -103,13 +104,14 @@ final class FormInput extends ObjectInputStream {
         return readObjectOverride();
     }
 
+    /** Sets the stored fields. Added and removed fields are ignored in the supported ("known") libraries. */
     @Override
     public void defaultReadObject() {
         for (Field each : level.fields()) {
             if (fields.containsKey(each.getName())) {
                 Instances.set(each, target, fields.get(each.getName()));
             } else {
-                hasDefaulted |= !LibraryTypes.isKnown(target.getClass());
+                hasMissingField |= !LibraryTypes.isKnown(target.getClass());
             }
         }
         if (!LibraryTypes.isKnown(target.getClass())) {
@@ -136,8 +138,8 @@ final class FormInput extends ObjectInputStream {
     }
 
     private void reportDropped(String name) {
-        hasDropped = true;
-        if (DROPPED.add(level.name() + '.' + name)) {
+        hasDroppedField = true;
+        if (REPORTED.add(level.name() + '.' + name)) {
             Environment.current().publish(RuntimeCode.RECOVERY_FORM_FIELD_DROPPED.with(level.name(), name));
         }
     }
@@ -350,7 +352,7 @@ final class FormInput extends ObjectInputStream {
         public @Nullable Object get(String name, @Nullable Object otherwise) {
             String stored = storedName(name);
             if (stored == null) {
-                hasDefaulted |= !LibraryTypes.isKnown(target.getClass());
+                hasMissingField |= !LibraryTypes.isKnown(target.getClass());
                 return otherwise;
             }
             read.add(stored);

@@ -23,7 +23,9 @@ final class FormOutput extends ObjectOutputStream {
     final List<@Nullable Object> objects = new ArrayList<>();
 
     private final Object source;
+    /** The one class in the hierarchy of the source whose data this stream records. */
     private final SerialClass.Level level;
+
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final DataOutputStream data = new DataOutputStream(bytes);
 
@@ -77,6 +79,7 @@ final class FormOutput extends ObjectOutputStream {
         return new Fields();
     }
 
+    /** Does nothing, since {@link Fields} records each value when it is put. */
     @Override
     public void writeFields() {}
 

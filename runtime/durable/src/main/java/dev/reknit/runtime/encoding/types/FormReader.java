@@ -22,11 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates a library object from the output of a {@link FormWriter}. It instantiates allowed classes only. */
 final class FormReader {
+    /** The class of the library object. Its <i>form</i> is what it writes for Java serialization. */
     private final Class<?> host;
+
     private final StateTypes types;
     private final DataInputStream in;
+    /** The values that were saved outside the bytes of the form, in the order in which it uses them. */
     private final Iterator<@Nullable Object> references;
+    /** The objects and arrays read from the bytes so far, for back references. */
     private final List<@Nullable Object> embedded = new ArrayList<>();
+
     private final List<FormInput.Validation> validations = new ArrayList<>(0);
     private boolean isComplete = true;
 
@@ -46,7 +51,7 @@ final class FormReader {
     @Nullable
     Object read(@Nullable Object target) throws IOException, ClassNotFoundException {
         int tag = in.readUnsignedByte();
-        Object read = tag == FormWriter.OBJECT ? object(target) : value(tag);
+        Object read = tag == FormWriter.OBJECT ? readInstance(target) : readValue(tag);
         validations.sort((one, other) -> Integer.compare(other.priority(), one.priority()));
         for (FormInput.Validation each : validations) {
             each.callback().validateObject();
@@ -59,20 +64,20 @@ final class FormReader {
         return isComplete;
     }
 
-    private @Nullable Object value() throws IOException, ClassNotFoundException {
-        return value(in.readUnsignedByte());
+    private @Nullable Object readValue() throws IOException, ClassNotFoundException {
+        return readValue(in.readUnsignedByte());
     }
 
-    private @Nullable Object value(int tag) throws IOException, ClassNotFoundException {
+    private @Nullable Object readValue(int tag) throws IOException, ClassNotFoundException {
         return switch (tag) {
             case FormWriter.REFERENCE -> references.next();
-            case FormWriter.OBJECT -> object(null);
-            case FormWriter.ARRAY -> array(type());
-            case FormWriter.CLASS -> type();
+            case FormWriter.OBJECT -> readInstance(null);
+            case FormWriter.ARRAY -> readArray(readClass());
+            case FormWriter.CLASS -> readClass();
             case FormWriter.EARLIER -> embedded.get(in.readInt());
-            case FormWriter.LIST -> values();
-            case FormWriter.SET -> new LinkedHashSet<>(values());
-            case FormWriter.MAP -> map(values());
+            case FormWriter.LIST -> readValues();
+            case FormWriter.SET -> new LinkedHashSet<>(readValues());
+            case FormWriter.MAP -> map(readValues());
             default -> throw new InvalidObjectException("tag " + tag);
         };
     }
@@ -85,22 +90,22 @@ final class FormReader {
         return map;
     }
 
-    private Object array(Class<?> type) throws IOException, ClassNotFoundException {
-        int length = length();
+    private Object readArray(Class<?> type) throws IOException, ClassNotFoundException {
+        int length = readLength();
         Object array = Array.newInstance(type.getComponentType(), length);
         embedded.add(array);
         if (array instanceof byte[] raw) {
             in.readFully(raw);
         } else {
             for (int i = 0; i < length; i++) {
-                Array.set(array, i, value());
+                Array.set(array, i, readValue());
             }
         }
         return array;
     }
 
-    private @Nullable Object object(@Nullable Object target) throws IOException, ClassNotFoundException {
-        Class<?> type = type();
+    private @Nullable Object readInstance(@Nullable Object target) throws IOException, ClassNotFoundException {
+        Class<?> type = readClass();
         boolean isReadable = Serializable.class.isAssignableFrom(type)
                 && !StateTypes.isPlatform(type)
                 && !type.isRecord()
@@ -111,7 +116,7 @@ final class FormReader {
         }
         Object object = Instances.create(constructor);
         if (target != null && target.getClass() == type && !SerialClass.of(type).isReplaced()) {
-            Instances.copy(object, target);
+            Instances.copy(object, target); // Resets the target to the state of a new object.
             object = target;
         }
         int handle = embedded.size();
@@ -119,7 +124,7 @@ final class FormReader {
         List<SerialClass.Level> levels = SerialClass.of(type).levels();
         int next = 0;
         for (int left = in.readUnsignedByte(); left > 0; left--) {
-            next = level(object, levels, next);
+            next = readLevel(object, levels, next);
         }
         initialize(object, levels.subList(next, levels.size()));
         Method readResolve = SerialClass.of(type).readResolve();
@@ -133,15 +138,15 @@ final class FormReader {
      * @param next the index of the highest level that is neither read nor initialized
      * @return that index afterwards
      */
-    private int level(Object object, List<SerialClass.Level> levels, int next)
+    private int readLevel(Object object, List<SerialClass.Level> levels, int next)
             throws IOException, ClassNotFoundException {
         String stored = in.readUTF();
         String name = stored.isEmpty() ? object.getClass().getName() : stored;
         Map<String, @Nullable Object> fields = new HashMap<>();
         for (int left = in.readUnsignedShort(); left > 0; left--) {
-            fields.put(in.readUTF(), value());
+            fields.put(in.readUTF(), readValue());
         }
-        FormInput.Recording recording = new FormInput.Recording(fields, in.readNBytes(length()), values());
+        FormInput.Recording recording = new FormInput.Recording(fields, in.readNBytes(readLength()), readValues());
         for (int i = 0; i < levels.size(); i++) {
             if (levels.get(i).name().equals(name)) {
                 initialize(object, levels.subList(Math.min(next, i), i));
@@ -167,10 +172,10 @@ final class FormReader {
         }
     }
 
-    private List<@Nullable Object> values() throws IOException, ClassNotFoundException {
+    private List<@Nullable Object> readValues() throws IOException, ClassNotFoundException {
         List<@Nullable Object> values = new ArrayList<>();
-        for (int left = length(); left > 0; left--) {
-            values.add(value());
+        for (int left = readLength(); left > 0; left--) {
+            values.add(readValue());
         }
         return values;
     }
@@ -179,7 +184,7 @@ final class FormReader {
      * Reads and validates a length. Each element takes at least one byte, which bounds the memory that damaged data can
      * allocate.
      */
-    private int length() throws IOException {
+    private int readLength() throws IOException {
         int length = in.readInt();
         if (length < 0 || length > in.available()) {
             throw new InvalidObjectException("length " + length);
@@ -187,7 +192,7 @@ final class FormReader {
         return length;
     }
 
-    private Class<?> type() throws IOException, ClassNotFoundException {
+    private Class<?> readClass() throws IOException, ClassNotFoundException {
         String name = in.readUTF();
         Class<?> type = name.isEmpty() ? host : types.load(name, host);
         if (!types.isAllowedInForm(type, host)) {

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * {@link FormWriter}.
  */
 public final class FormSerializer extends Serializer {
-    private static final String FORMER_VERSION = "Use the version of the library that wrote it.";
+    private static final String FORMER_VERSION_REMEDY = "Use the version of the library that wrote it.";
 
+    /** Whether the object is allocated first and filled in place, or is created from its complete contents. */
     private final Form form;
 
     FormSerializer(Class<?> type, Form form) {
@@ -78,10 +79,11 @@ public final class FormSerializer extends Serializer {
             return Instances.blank(type());
         }
         List<Object> contents = ImmutableCollectionSerializers.takeAll(from);
-        from.finishParts();
+        from.finishParts(); // Deserialization may use the contents, so they must be loaded.
         return read(contents, null, from);
     }
 
+    /** Reads the form into an existing object, unless that is deferred until other objects are complete. */
     @Override
     public int fill(Object made, StateReader from, int index) {
         if (from.atEnd() || from.mustWaitForAll()) {
@@ -92,7 +94,7 @@ public final class FormSerializer extends Serializer {
         if (read.getClass() != made.getClass()) {
             throw new StateReadException("The saved " + type().getName() + " is read as a "
                     + read.getClass().getName() + ", so it cannot be filled in place. "
-                    + (isAlwaysFilled ? FORMER_VERSION : "Make the field that holds it not final."));
+                    + (isAlwaysFilled ? FORMER_VERSION_REMEDY : "Make the field that holds it not final."));
         }
         if (read != made) {
             Instances.copy(read, made);
@@ -116,7 +118,8 @@ public final class FormSerializer extends Serializer {
             return read;
         } catch (IOException | ClassNotFoundException failure) {
             throw new StateReadException(
-                    "The saved " + type().getName() + " cannot be read: " + failure + ". " + FORMER_VERSION, failure);
+                    "The saved " + type().getName() + " cannot be read: " + failure + ". " + FORMER_VERSION_REMEDY,
+                    failure);
         }
     }
 

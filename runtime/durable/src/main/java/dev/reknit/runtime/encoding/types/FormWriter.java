@@ -29,9 +29,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The objects that the library object holds are references, so Reknit encodes them with their identity. Proxies and
  * arrays that exist only during serialization are embedded in the bytes. To distinguish the two, the form is recorded a
- * second time: a held object is the same in both recordings.
+ * second time: a held object is the same in both recordings. The <i>twin</i> of a value is its counterpart in the
+ * second recording.
  */
 final class FormWriter {
+    // The tags that precede each value in the bytes.
     static final int REFERENCE = 0;
     static final int OBJECT = 1;
     static final int ARRAY = 2;
@@ -43,7 +45,9 @@ final class FormWriter {
     static final int SET = 6;
     static final int MAP = 7;
 
+    /** The class of the library object. */
     private final Class<?> host;
+
     private final @Nullable StateTypes types;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final DataOutputStream out = new DataOutputStream(bytes);
@@ -75,11 +79,11 @@ final class FormWriter {
         FormWriter writer = new FormWriter(object.getClass(), types);
         Object replaced = replace(object);
         if (replaced == object) {
-            writer.object(object, () -> object);
-        } else if (types != null && isOtherCollection(replaced)) {
+            writer.writeInstance(object, () -> object);
+        } else if (types != null && isJdkCollection(replaced)) {
             throw new IOException("it would be recovered as a collection of the JDK, which its field may not accept");
         } else {
-            writer.value(replaced, () -> replace(object), false);
+            writer.writeValue(replaced, () -> replace(object), /* mayReplace= */ false);
         }
         writer.references.add(0, writer.bytes.toString(StandardCharsets.ISO_8859_1));
         return writer.references;
@@ -89,11 +93,12 @@ final class FormWriter {
      * Returns whether the replacement of a library object is a JDK collection or map. Such a replacement has no method
      * that turns it back into the library's class.
      */
-    private static boolean isOtherCollection(@Nullable Object replacement) {
+    private static boolean isJdkCollection(@Nullable Object replacement) {
         return (replacement instanceof Collection<?> || replacement instanceof Map<?, ?>)
                 && StateTypes.isPlatform(replacement.getClass());
     }
 
+    /** Applies {@code writeReplace} as Java serialization does: until the class no longer changes. */
     private static @Nullable Object replace(@Nullable Object object) throws IOException {
         Object current = object;
         while (current instanceof Serializable && CapturableTypes.hasLibraryState(current.getClass())) {
@@ -107,22 +112,22 @@ final class FormWriter {
         return current;
     }
 
-    private void value(@Nullable Object value, Counterpart twin, boolean replaces) throws IOException {
+    private void writeValue(@Nullable Object value, Counterpart twin, boolean mayReplace) throws IOException {
         if (value instanceof Class<?> type) {
             out.write(CLASS);
-            name(type);
+            writeClass(type);
         } else if (value == null || Serializers.isInline(value)) {
-            reference(value);
+            writeReference(value);
         } else if (embedded.containsKey(value)) {
             out.write(EARLIER);
             out.writeInt(embedded.get(value));
         } else {
             Object other = twin.get();
-            Object replaced = replaces && other != value ? replace(value) : value;
+            Object replaced = mayReplace && other != value ? replace(value) : value;
             if (other == value) {
-                reference(value);
+                writeReference(value);
             } else if (replaced != value) {
-                value(replaced, () -> replace(other), false);
+                writeValue(replaced, () -> replace(other), /* mayReplace= */ false);
             } else if (other == null || other.getClass() != value.getClass()) {
                 throw unstable();
             } else {
@@ -131,7 +136,7 @@ final class FormWriter {
         }
     }
 
-    private void reference(@Nullable Object value) throws IOException {
+    private void writeReference(@Nullable Object value) throws IOException {
         out.write(REFERENCE);
         references.add(value);
     }
@@ -141,18 +146,18 @@ final class FormWriter {
         if (type.isArray()) {
             embedded.put(value, embedded.size());
             out.write(ARRAY);
-            name(type);
-            array(value, twin);
+            writeClass(type);
+            writeArray(value, twin);
         } else if (type == ArrayList.class || type == HashSet.class || type == LinkedHashSet.class) {
             out.write(value instanceof List ? LIST : SET);
-            values(
+            writeValues(
                     Arrays.asList(((Collection<?>) value).toArray()),
                     () -> Arrays.asList(((Collection<?>) twin).toArray()));
         } else if (type == HashMap.class || type == LinkedHashMap.class) {
             out.write(MAP);
-            values(entries(value), () -> entries(twin));
+            writeValues(entries(value), () -> entries(twin));
         } else {
-            object(value, () -> twin);
+            writeInstance(value, () -> twin);
         }
     }
 
@@ -162,21 +167,21 @@ final class FormWriter {
         return entries;
     }
 
-    private void array(Object array, Object twin) throws IOException {
+    private void writeArray(Object array, Object twin) throws IOException {
         if (array instanceof byte[] raw) {
             out.writeInt(raw.length);
             out.write(raw);
         } else if (array instanceof Object[] elements) {
-            values(Arrays.asList(elements), () -> Arrays.asList((Object[]) twin));
+            writeValues(Arrays.asList(elements), () -> Arrays.asList((Object[]) twin));
         } else {
             out.writeInt(Array.getLength(array));
             for (int i = 0; i < Array.getLength(array); i++) {
-                reference(Array.get(array, i));
+                writeReference(Array.get(array, i));
             }
         }
     }
 
-    private void object(Object object, Twin<Object> twin) throws IOException {
+    private void writeInstance(Object object, Twin<Object> twin) throws IOException {
         Class<?> type = object.getClass();
         if (!(object instanceof Serializable)
                 || StateTypes.isPlatform(type)
@@ -187,35 +192,35 @@ final class FormWriter {
         }
         embedded.put(object, embedded.size());
         out.write(OBJECT);
-        name(type);
+        writeClass(type);
         List<FormOutput> levels = FormOutput.record(object);
-        Twin<List<FormOutput>> again = once(() -> FormOutput.record(twin.get()));
+        Twin<List<FormOutput>> again = memoize(() -> FormOutput.record(twin.get()));
         out.writeByte(levels.size());
         for (int i = 0; i < levels.size(); i++) {
             int level = i;
-            level(type, levels.get(i), () -> again.get().get(level));
+            writeLevel(type, levels.get(i), () -> again.get().get(level));
         }
     }
 
-    private void level(Class<?> type, FormOutput level, Twin<FormOutput> twin) throws IOException {
+    private void writeLevel(Class<?> type, FormOutput level, Twin<FormOutput> twin) throws IOException {
         out.writeUTF(level.name.equals(type.getName()) ? "" : level.name);
         out.writeShort(level.fields.size());
         for (Map.Entry<String, @Nullable Object> each : level.fields.entrySet()) {
             out.writeUTF(each.getKey());
-            value(each.getValue(), () -> twin.get().fields.get(each.getKey()), true);
+            writeValue(each.getValue(), () -> twin.get().fields.get(each.getKey()), /* mayReplace= */ true);
         }
         byte[] data = level.data();
         out.writeInt(data.length);
         out.write(data);
-        values(level.objects, () -> twin.get().objects);
+        writeValues(level.objects, () -> twin.get().objects);
     }
 
-    private void values(List<?> values, Twin<List<?>> twin) throws IOException {
-        Twin<List<?>> others = once(twin);
+    private void writeValues(List<?> values, Twin<List<?>> twin) throws IOException {
+        Twin<List<?>> others = memoize(twin);
         out.writeInt(values.size());
         for (int i = 0; i < values.size(); i++) {
             int index = i;
-            value(
+            writeValue(
                     values.get(i),
                     () -> {
                         if (others.get().size() != values.size()) {
@@ -223,7 +228,7 @@ final class FormWriter {
                         }
                         return others.get().get(index);
                     },
-                    true);
+                    /* mayReplace= */ true);
         }
     }
 
@@ -231,7 +236,7 @@ final class FormWriter {
      * Writes the name of a class. The class of the library object itself is written as the empty name, since the
      * descriptor already names it.
      */
-    private void name(Class<?> type) throws IOException {
+    private void writeClass(Class<?> type) throws IOException {
         if (types != null && !types.isAllowedInForm(type, host)) {
             throw new InvalidClassException(type.getName(), "is not among the allowed classes");
         }
@@ -242,7 +247,7 @@ final class FormWriter {
         return new IOException("it changed while it was saved");
     }
 
-    private static <T> Twin<T> once(Twin<T> source) {
+    private static <T> Twin<T> memoize(Twin<T> source) {
         List<T> known = new ArrayList<>(1);
         return () -> {
             if (known.isEmpty()) {

@@ -7,9 +7,9 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.state.InstanceLock;
 
 /**
- * The serializer of a subclass that a container generated from a woven class. A durable instance is written and
- * restored as the woven class, without the container's fields. Any other instance is rejected: it could not be
- * recreated, and may be only a proxy for the object that has the state.
+ * The serializer of a subclass that a container, such as Spring, generated from a woven class. A durable instance is
+ * written and restored as the woven class, without the container's fields. Any other instance is rejected: it could not
+ * be recreated, and may be only a proxy for the object that has the state.
  */
 public final class GeneratedSubclassSerializer extends Serializer {
     private final Serializer woven;
@@ -25,10 +25,10 @@ public final class GeneratedSubclassSerializer extends Serializer {
     }
 
     /** Returns the serializer that restores state into an existing object. */
-    public static Serializer ofThere(Object there) {
-        Serializer serializer = Serializers.of(there.getClass());
-        return serializer instanceof GeneratedSubclassSerializer made && InstanceLock.isDurable(there)
-                ? made.woven
+    public static Serializer ofThere(Object existing) {
+        Serializer serializer = Serializers.of(existing.getClass());
+        return serializer instanceof GeneratedSubclassSerializer generated && InstanceLock.isDurable(existing)
+                ? generated.woven
                 : serializer;
     }
 

@@ -22,7 +22,9 @@ public final class GenericFields {
         }
     }
 
+    /** The fields of collections and similar containers, whose elements are converted. */
     private final List<Declared> collections = new ArrayList<>();
+    /** The fields that involve the application's own generic classes, which are only checked. */
     private final List<Declared> generic = new ArrayList<>();
 
     public GenericFields(Class<?> type) {
@@ -40,7 +42,10 @@ public final class GenericFields {
         }
     }
 
-    /** See {@link Settling#convert}. */
+    /**
+     * Converts and checks the fields of an object, and returns whether any element was converted. If the object was
+     * {@code constructed} by the application, its final fields cannot be replaced.
+     */
     public boolean convert(Object object, boolean constructed) {
         boolean converted = false;
         try {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and overwrites library objects without running their constructors. */
+/** Creates objects without running their constructors, and reads and writes their fields by reflection. */
 public final class Instances {
     private static final ClassValue<Constructor<?>> BLANK = new ClassValue<>() {
         @Override

@@ -15,15 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Saves a library's subclass of {@link SimpleImmutableEntry} that adds no fields. The entries of Guava's
- * {@code TreeRangeMap} have become such objects; in older releases they have the fields {@code range} and {@code value}.
+ * {@code TreeRangeMap} have become such objects; in older releases they have the fields {@code range} and {@code
+ * value}.
  */
 public final class LibraryEntrySerializer extends Serializer {
     /** The class that {@code Maps.immutableEntry} returned until Guava replaced it with that of the JDK. */
     private static final String REMOVED = "com.google.common.collect.ImmutableEntry";
 
     private static final String OBJECT = "Ljava/lang/Object;";
-    private static final List<Shape.Field> FIELDS =
-            List.of(new Shape.Field("key", OBJECT, true, List.of("range")), new Shape.Field("value", OBJECT, true));
+    private static final List<Shape.Field> FIELDS = List.of(
+            new Shape.Field("key", OBJECT, /* isFinal= */ true, /* formerNames= */ List.of("range")),
+            new Shape.Field("value", OBJECT, /* isFinal= */ true));
 
     private final Constructor<?> constructor;
 

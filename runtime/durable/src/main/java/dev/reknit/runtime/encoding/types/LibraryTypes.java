@@ -68,7 +68,10 @@ public final class LibraryTypes {
 
     private LibraryTypes() {}
 
-    /** Returns the serializer of a class with {@linkplain CapturableTypes#hasLibraryState library state}. */
+    /**
+     * Returns the serializer of a class that belongs to a library, or inherits fields from one. It uses the <i>form</i>
+     * that the class defines for Java serialization, or else its fields.
+     */
     public static Serializer serializer(Class<?> type) {
         try {
             if (LibraryEntrySerializer.supports(type)) {
@@ -142,6 +145,7 @@ public final class LibraryTypes {
 
     /** Returns whether restoring an object of a class can invoke any method, so that no stored data may name it. */
     public static boolean invokesAnyMethod(Class<?> type) {
+        // Such as InvokerTransformer of Commons Collections, a known deserialization gadget.
         return type.getPackageName().endsWith(".functors");
     }
 
@@ -149,16 +153,17 @@ public final class LibraryTypes {
      * Returns the serializer for a stored descriptor, whose kind may differ from that of the class's current
      * serializer.
      */
-    public static Serializer stored(Serializer today, Descriptor then) {
-        Form form = Form.of(then);
-        if (today instanceof RefusedSerializer || today.descriptor().equals(then)) {
-            return today;
+    public static Serializer stored(Serializer current, Descriptor stored) {
+        Form form = Form.of(stored);
+        if (current instanceof RefusedSerializer || current.descriptor().equals(stored)) {
+            return current;
         }
         if (form != null) {
-            return new FormSerializer(today.type(), form);
+            return new FormSerializer(current.type(), form);
         }
-        FieldsSerializer fields = today instanceof FieldsSerializer same ? same : new FieldsSerializer(today.type());
-        fields.checkReadable(then);
+        FieldsSerializer fields =
+                current instanceof FieldsSerializer same ? same : new FieldsSerializer(current.type());
+        fields.checkReadable(stored);
         return fields;
     }
 

@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
  * recovered copy would not match.
  */
 public final class Monitor {
+    /** Stores a monitor as a {@code java.lang.Object} without fields, so there is nothing to write or load. */
     public static final Serializer SERIALIZER = BuiltIn.<Monitor>object(
             Monitor.class, Object.class.getName(), "", (lock, to) -> {}, from -> new Monitor(), (lock, from) -> {});
 }

@@ -18,26 +18,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamedValueLookup {
     /**
-     * The first index in a field that holds a comparator or clock of an unwoven class. Such indexes count all comparators
-     * and clocks, so they do not depend on which of them are woven or allowed. Lower ones count the unsaveable ones.
+     * The offset of the second of two ways to count. {@link Name#index} is a position among the comparators and clocks
+     * within one field. Normally, only the unsaveable ones count, from 0. If one is of an unwoven class, all of them
+     * count, from this offset, so that the index does not depend on which classes are woven or allowed.
      */
     public static final int AMONG_ALL = 1 << 16;
 
     private NamedValueLookup() {}
 
     /** Returns the value with a name; null if no constructor sets it any more. */
-    public static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> ofRoot) {
+    public static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> setByRootConstructor) {
         if (ComparatorConstants.isConstant(name)) {
             return ComparatorConstants.resolve(name, types);
         }
         Class<?> owner = types.named(name.owner());
-        Object constructed = ofRoot.get(owner == null ? name : new Name(owner.getName(), name.field(), name.index()));
+        Object constructed =
+                setByRootConstructor.get(owner == null ? name : new Name(owner.getName(), name.field(), name.index()));
         if (constructed != null) {
             return constructed;
         }
         for (Field each : successors(name, owner, types)) {
             Class<?> level = each.getDeclaringClass();
-            constructed = ofRoot.get(new Name(level.getName(), each.getName(), name.index()));
+            constructed = setByRootConstructor.get(new Name(level.getName(), each.getName(), name.index()));
             if (constructed != null) {
                 return constructed;
             }
@@ -52,7 +54,10 @@ public final class NamedValueLookup {
         return null;
     }
 
-    /** Returns the fields that have a stored name: in its class, or else the only one that has moved from there. */
+    /**
+     * Returns the current fields that a stored name may mean: those of its class, or else those that have it as a
+     * qualified former name, or else the only match in a superclass or subclass.
+     */
     private static List<Field> successors(Name name, @Nullable Class<?> owner, StateTypes types) {
         Predicate<Field> isNamed = each -> each.getName().equals(name.field())
                 || EnumSerializer.formerNames(each).contains(name.field());
@@ -79,7 +84,7 @@ public final class NamedValueLookup {
         return one.isAssignableFrom(other) || other.isAssignableFrom(one);
     }
 
-    /** Returns the comparators and clocks in a value by their indexes, with any index that a store may have. */
+    /** Returns the comparators and clocks in a value, each under every index by which it may have been stored. */
     public static Map<Integer, Object> indexed(@Nullable Object value, StateTypes types) {
         Map<Integer, Object> indexed = WholeComparators.indexed(value);
         List<Object> all = ComparatorSearch.all(value);

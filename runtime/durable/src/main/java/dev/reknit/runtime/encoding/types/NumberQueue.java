@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.types;
 
 import java.util.Arrays;
 
-/** A FIFO queue of numbers. They are mostly consecutive, so they are stored as runs. */
+/** A FIFO queue of object numbers. They are mostly consecutive, so they are stored as runs. */
 final class NumberQueue {
     /** For each run, its next number and its exclusive end. */
     private long[] runs = new long[2];

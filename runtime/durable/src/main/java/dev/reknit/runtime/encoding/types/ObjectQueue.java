@@ -19,19 +19,19 @@ public final class ObjectQueue {
     private static final int INITIAL_CAPACITY = 4;
 
     private final NumberQueue numbers = new NumberQueue();
-    private @Nullable Object[][] objects = {new @Nullable Object[INITIAL_CAPACITY]};
+    private @Nullable Object[][] pages = {new @Nullable Object[INITIAL_CAPACITY]};
     private int capacity = INITIAL_CAPACITY;
     private int first;
     private int end;
 
     /** Whether removed objects are retained for {@link #all}. */
-    private boolean keeps;
+    private boolean retainsRemoved;
 
     private @Nullable List<Object> all;
 
     /** Retains removed objects from now on. */
     public void keep() {
-        keeps = true;
+        retainsRemoved = true;
     }
 
     public void add(Object object, long number) {
@@ -39,7 +39,7 @@ public final class ObjectQueue {
         if (at == capacity) {
             grow();
         }
-        objects[page(at)][place(at)] = object;
+        pages[page(at)][indexInPage(at)] = object;
         numbers.add(number);
         end = at + 1;
     }
@@ -47,14 +47,14 @@ public final class ObjectQueue {
     private void grow() {
         int page = page(capacity);
         if (page == 0) {
-            objects[0] = Arrays.copyOf(objects[0], capacity * 2);
+            pages[0] = Arrays.copyOf(pages[0], capacity * 2);
             capacity *= 2;
             return;
         }
-        if (page == objects.length) {
-            objects = Arrays.copyOf(objects, page * 2);
+        if (page == pages.length) {
+            pages = Arrays.copyOf(pages, page * 2);
         }
-        objects[page] = new @Nullable Object[PAGE];
+        pages[page] = new @Nullable Object[PAGE];
         capacity = Math.addExact(capacity, PAGE);
     }
 
@@ -70,11 +70,11 @@ public final class ObjectQueue {
     public Object take() {
         Object taken = at(first);
         numbers.drop();
-        if (keeps) {
+        if (retainsRemoved) {
             first++;
             return taken;
         }
-        objects[page(first)][place(first)] = null;
+        pages[page(first)][indexInPage(first)] = null;
         if (++first == end) {
             first = 0;
             end = 0;
@@ -114,7 +114,7 @@ public final class ObjectQueue {
     public void forget() {
         while (end > 0) {
             end--;
-            objects[page(end)][place(end)] = null;
+            pages[page(end)][indexInPage(end)] = null;
         }
         first = 0;
     }
@@ -125,14 +125,14 @@ public final class ObjectQueue {
     }
 
     public Object at(int index) {
-        return Objects.requireNonNull(objects[page(index)][place(index)]);
+        return Objects.requireNonNull(pages[page(index)][indexInPage(index)]);
     }
 
     private static int page(int index) {
         return index >>> PAGE_BITS;
     }
 
-    private static int place(int index) {
+    private static int indexInPage(int index) {
         return index & (PAGE - 1);
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Writes a reference to another durable object, as its class and its key. */
 public final class OwnerSerializer extends Serializer {
-    private static final ClassValue<Serializer> FORMS = new ClassCache<>() {
+    private static final ClassValue<Serializer> BY_CLASS = new ClassCache<>() {
         @Override
         protected Serializer computeValue(Class<?> type) {
             Serializer state = Serializers.of(type);
@@ -22,18 +22,19 @@ public final class OwnerSerializer extends Serializer {
         }
     };
 
-    private static final Shape.Field KEY = new Shape.Field("key", "Ljava/lang/String;", true);
+    private static final Shape.Field KEY = new Shape.Field("key", "Ljava/lang/String;", /* isFinal= */ true);
 
     private OwnerSerializer(Class<?> type, Shape shape) {
         super(type, List.of(shape), Descriptor.of(Kind.NAMED, List.of(shape.bare())));
     }
 
     public static Serializer of(Class<?> type) {
-        return FORMS.get(type);
+        return BY_CLASS.get(type);
     }
 
     @Override
     public void write(Object object, StateWriter to) {
+        // The listener of a durable object's lock knows its key. A singleton has none.
         to.putReference(InstanceLock.listenerOf(object) instanceof StateOwner owner ? owner.key() : null);
     }
 

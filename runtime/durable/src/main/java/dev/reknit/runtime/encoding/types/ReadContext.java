@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The graph that a {@link StateReader} takes references from. It creates the objects, and decides when to fill them. */
+/**
+ * The graph that a {@link StateReader} takes references from. It creates the objects, and decides when to fill them. A
+ * <i>slot</i> is the index of an object among the stored ones. An object is <i>eager</i> if creating it uses the
+ * objects that it holds, as an immutable set hashes its elements.
+ */
 public interface ReadContext {
     /** Limits the recursion depth through final fields. Beyond half of it, objects are created deepest first. */
     int MAX_DEPTH = 200;
@@ -39,7 +43,7 @@ public interface ReadContext {
     /** Sets whether the next values belong to a removed field, and returns the previous setting. */
     boolean lenient(boolean now);
 
-    /** Returns the value of a field, and creates it if necessary; null if the field is assigned later. */
+    /** Returns the object that a field refers to, created if necessary; null if the field is assigned later. */
     @Nullable
     Object referred(long number);
 
@@ -56,14 +60,14 @@ public interface ReadContext {
     /** Binds a number to an empty object, unless the number is already bound. Returns the bound object. */
     Object into(long number, Object empty);
 
-    /** Returns whether the object in a final field of the object in a slot receives its saved data. */
-    boolean claim(int holder, @Nullable Object there);
+    /** Returns whether to restore saved data into the value of a final field. {@code holder} is a slot. */
+    boolean claim(int holder, @Nullable Object existing);
 
     /** Returns whether a saved object takes the place of the one in a final field, instead of filling it. */
-    boolean isReplaced(long number, @Nullable Object there);
+    boolean isReplaced(long number, @Nullable Object existing);
 
     /** Binds a number to the object in a final field, and restores the saved state into that object. */
-    void refill(long number, @Nullable Object there);
+    void refill(long number, @Nullable Object existing);
 
     /** Returns whether an object must exist before the values of its final fields can be created. */
     boolean isInFinalCycle(int slot);

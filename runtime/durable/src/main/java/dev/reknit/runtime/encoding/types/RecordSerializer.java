@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * constructor.
  */
 final class RecordSerializer extends Serializer {
+    /** The records that {@link #holdsValuesOnly} is examining, to detect a recursive type. */
     private static final ThreadLocal<List<Class<?>>> UNDER_WAY = ThreadLocal.withInitial(ArrayList::new);
 
     /** One handle for each component, of type {@code (StateWriter, Object)void}. */
@@ -63,7 +64,7 @@ final class RecordSerializer extends Serializer {
             }
             Shape shape = new Shape(type.getName(), EnumSerializer.formerNames(type), List.copyOf(fields));
             return new RecordSerializer(
-                    type, shape, holdsValuesOnly(type) ? Kind.VALUE : Kind.RECORD, writers, maker(type));
+                    type, shape, holdsValuesOnly(type) ? Kind.VALUE : Kind.RECORD, writers, canonicalConstructor(type));
         } catch (ReflectiveOperationException | RuntimeException e) {
             return RefusedSerializer.closed(type, type);
         }
@@ -105,7 +106,7 @@ final class RecordSerializer extends Serializer {
         return whole.asType(MethodType.methodType(void.class, StateWriter.class, Object.class));
     }
 
-    private static MethodHandle maker(Class<?> type) throws ReflectiveOperationException {
+    private static MethodHandle canonicalConstructor(Class<?> type) throws ReflectiveOperationException {
         Class<?>[] types = Stream.of(type.getRecordComponents())
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new);
@@ -131,6 +132,11 @@ final class RecordSerializer extends Serializer {
         }
     }
 
+    /**
+     * Creates a record, at first from components that may not be filled yet. If the constructor copies or rejects them,
+     * the record is noted as <i>eager</i>, for which {@code finishParts} completes the components, and it is
+     * constructed again. {@code foundEager} returns false if a second attempt would change nothing.
+     */
     @Override
     public Object make(StateReader from) {
         Object[] values = from.takeAll(shapes().get(0).fields());

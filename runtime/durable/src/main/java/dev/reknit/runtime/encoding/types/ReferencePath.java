@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReferencePath {
     private final List<Step> steps = new ArrayList<>();
     private final Deque<String> names = new ArrayDeque<>();
+    /** The index in {@link #steps} of the object that is being encoded. */
     private int current = -1;
 
     /** Names the last field of the path and its record; null unless that field is a record component. */
@@ -54,8 +55,11 @@ public final class ReferencePath {
             boolean isWritten = write(object, to);
             if (object == failed) {
                 Step own = trace.steps.get(trace.current);
-                boolean isItself = isWritten || to.references() == 0;
-                return isItself ? trace.endAt(own.from, own.reference) : trace.endAt(trace.current, to.references());
+                // If writing stopped at a reference, the path ends there. Otherwise it ends at this object.
+                boolean isValueItself = isWritten || to.references() == 0;
+                return isValueItself
+                        ? trace.endAt(own.from, own.reference)
+                        : trace.endAt(trace.current, to.references());
             }
         }
         return null;
@@ -79,7 +83,7 @@ public final class ReferencePath {
         int last = reference;
         for (int at = holder; at >= 0; ) {
             Step step = steps.get(at);
-            String name = name(step.object, last);
+            String name = pathSegment(step.object, last);
             names.addFirst(name);
             if (!hasField && step.object instanceof Record) {
                 component = name.substring(1) + " from the record "
@@ -105,7 +109,8 @@ public final class ReferencePath {
                 : message;
     }
 
-    private static String name(Object object, int reference) {
+    /** Names a reference by its position: the fields come first, then the elements or alternating keys and values. */
+    private static String pathSegment(Object object, int reference) {
         Serializer serializer = Serializers.of(object);
         int left = reference;
         for (Shape.Field field : serializer.descriptor().fields()) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * of an interface.
  */
 public final class RenamedClasses {
-    /** Marks the classes with former names that the weaver appends to an allowlist. The entry allows nothing. */
+    /** Starts an allowlist entry by which the weaver lists a class with former names, without allowing it. */
     public static final String PREFIX = "~";
 
     private static final String SUFFIX = ".class";
@@ -94,6 +94,7 @@ public final class RenamedClasses {
         }
     }
 
+    /** Adds a class to the candidates if its class file mentions {@link FormerNames}. */
     private void examine(String path, Class<?> neighbour) {
         try (InputStream in = path.endsWith(SUFFIX) ? neighbour.getResourceAsStream("/" + path) : null) {
             if (in != null

@@ -59,6 +59,7 @@ public final class ResolvedClass {
 
     /** Returns whether the class is unchanged since it was stored. Also true if it was never resolved. */
     public boolean isCurrent() {
+        // These serializers may have been chosen to fit the stored data, so ask the one that writes today.
         if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
             return Serializers.of(serializer.type()).descriptor().equals(descriptor);
         }
@@ -119,7 +120,7 @@ public final class ResolvedClass {
         return unsaved.get(stored);
     }
 
-    /** Reports the added fields of an object that recovery has created, if their initializers would have set them. */
+    /** Warns of the added fields that are unset in a recovered object because their initializers did not run. */
     public void reportUnset(Object made, StateTypes types) {
         if (mapping != null
                 && (serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer)
@@ -132,7 +133,7 @@ public final class ResolvedClass {
     }
 
     /** Returns an enum constant by the index of its name in the descriptor. */
-    public Object constant(int index, Serializer today, StateReader from) {
+    public Object constant(int index, Serializer current, StateReader from) {
         if (constants == null) {
             constants = new @Nullable Object[descriptor.constants().size()];
         }
@@ -140,12 +141,12 @@ public final class ResolvedClass {
         if (index >= known.length) {
             throw from.damaged("constant " + index + " of " + descriptor.name());
         }
-        if (!(today instanceof EnumSerializer)) {
+        if (!(current instanceof EnumSerializer)) {
             throw from.damaged("a constant of " + descriptor.name());
         }
         if (known[index] == null) {
             known[index] =
-                    ((EnumSerializer) today).constant(descriptor.constants().get(index));
+                    ((EnumSerializer) current).constant(descriptor.constants().get(index));
         }
         return known[index];
     }

@@ -30,19 +30,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The serializer of a woven class. */
 public final class SaveableSerializer extends Serializer {
-    /** The class of each shape. */
+    /** The woven classes of the hierarchy, in the order of {@link #shapes}. */
     private final List<Class<?>> classes;
 
     private final Map<Integer, Field> fields = new ConcurrentHashMap<>();
     private final @Nullable MethodHandle constructor;
 
     /** Whether the class is durable, so that each object has its own stored state. */
-    private final boolean owns;
+    private final boolean isDurable;
 
     /**
      * Whether some instances may be constants. Null until needed, because determining the answer initializes the class.
      */
-    private volatile @Nullable Boolean constants;
+    private volatile @Nullable Boolean hasConstants;
 
     private SaveableSerializer(
             Class<?> type, List<Shape> shapes, List<Class<?>> classes, @Nullable MethodHandle constructor) {
@@ -52,12 +52,12 @@ public final class SaveableSerializer extends Serializer {
                 Descriptor.of(Kind.OBJECT, shapes.stream().map(Shape::bare).toList()));
         this.classes = classes;
         this.constructor = constructor;
-        this.owns = type.isAnnotationPresent(Checkpointed.class);
+        this.isDurable = type.isAnnotationPresent(Checkpointed.class);
     }
 
     /** Returns whether the class is durable, so that each object has its own stored state. */
     public boolean owns() {
-        return owns;
+        return isDurable;
     }
 
     /** Returns whether an object is durable, with its own stored state. */
@@ -105,7 +105,7 @@ public final class SaveableSerializer extends Serializer {
         }
         try {
             return new SaveableSerializer(type, List.copyOf(shapes), List.copyOf(classes), constructor(type));
-        } catch (NoSuchMethodException made) {
+        } catch (NoSuchMethodException noReaderConstructor) {
             return new RefusedSerializer(
                     type, "which is a Spring component rather than state: mark the field that refers to it @Ephemeral");
         } catch (ReflectiveOperationException | RuntimeException e) {
@@ -127,14 +127,16 @@ public final class SaveableSerializer extends Serializer {
                 .asType(MethodType.methodType(Object.class, StateReader.class));
     }
 
+    /** Writes a reference: to another durable object by its key, to a constant by its name, or else by number. */
     @Override
     public void put(Object object, StateWriter to) {
-        if (owns && !to.knows(object) && InstanceLock.listenerOf(object) instanceof StateOwner owner) {
+        if (isDurable && !to.knows(object) && InstanceLock.listenerOf(object) instanceof StateOwner owner) {
             if (!owner.isOf(object)) {
                 throw to.refusal("a copy of a " + type().getName()
                         + " that was created without a constructor, and is not durable: refer to the"
                         + " object itself, or mark the field @Ephemeral");
             }
+            // Recovery must be able to create the other object, unless the holder's constructor supplies it ("given").
             String reason = to.isGiven() ? null : owner.whyNotMade();
             if (reason != null) {
                 throw to.refusal("a " + type().getName() + ", which is a separate durable object and " + reason
@@ -155,10 +157,12 @@ public final class SaveableSerializer extends Serializer {
     }
 
     private boolean hasConstants() {
-        Boolean known = constants;
+        Boolean known = hasConstants;
         if (known == null) {
-            known = !owns && descriptor().finals() == descriptor().fields().size() && ConstantSerializer.hasAny(type());
-            constants = known;
+            known = !isDurable
+                    && descriptor().finals() == descriptor().fields().size()
+                    && ConstantSerializer.hasAny(type());
+            hasConstants = known;
         }
         return known;
     }
@@ -168,7 +172,7 @@ public final class SaveableSerializer extends Serializer {
         Saveable saveable = (Saveable) object;
         to.beginFields(object);
         // The values of a durable object's final fields come from its own constructor.
-        to.given(owns && InstanceLock.listenerOf(object) instanceof StateOwner);
+        to.given(isDurable && InstanceLock.listenerOf(object) instanceof StateOwner);
         saveable.reknit$saveFinal(to);
         to.given(false);
         saveable.reknit$save(to);
@@ -178,7 +182,7 @@ public final class SaveableSerializer extends Serializer {
     public Object make(StateReader from) {
         if (constructor == null) {
             throw new StateReadException("The saved state has an object of " + type().getName()
-                    + (owns ? ", which is a separate durable object" : ", which is abstract now"));
+                    + (isDurable ? ", which is a separate durable object" : ", which is abstract now"));
         }
         try {
             Object made = (Object) constructor.invokeExact(from);
@@ -199,17 +203,17 @@ public final class SaveableSerializer extends Serializer {
     }
 
     @Override
-    public void reload(Object there, StateReader from) {
-        keepAdded(this, there, from);
+    public void reload(Object existing, StateReader from) {
+        keepAdded(this, existing, from);
     }
 
     @Override
-    public Field field(int place) {
-        return fields.computeIfAbsent(place, this::find);
+    public Field field(int index) {
+        return fields.computeIfAbsent(index, this::find);
     }
 
-    private Field find(int place) {
-        Shape.Field wanted = descriptor().fields().get(place);
+    private Field find(int index) {
+        Shape.Field wanted = descriptor().fields().get(index);
         for (int level = 0; level < classes.size(); level++) {
             for (Shape.Field each : descriptor().levels().get(level).fields()) {
                 if (each == wanted) {
@@ -217,7 +221,7 @@ public final class SaveableSerializer extends Serializer {
                 }
             }
         }
-        throw new AssertionError("no field " + place + " of " + type().getName());
+        throw new AssertionError("no field " + index + " of " + type().getName());
     }
 
     private static Field accessible(Class<?> type, String name) {
@@ -232,17 +236,17 @@ public final class SaveableSerializer extends Serializer {
     }
 
     /** Loads an object, and leaves the constructor's values in the fields that were not stored. */
-    static void keepAdded(Serializer serializer, Object there, StateReader from) {
+    static void keepAdded(Serializer serializer, Object existing, StateReader from) {
         Map<Field, @Nullable Object> added = new HashMap<>();
         for (int each : from.added()) {
-            added.put(serializer.field(each), Instances.get(serializer.field(each), there));
+            added.put(serializer.field(each), Instances.get(serializer.field(each), existing));
         }
-        serializer.load(there, from);
-        added.forEach((field, value) -> Instances.set(field, there, value));
+        serializer.load(existing, from);
+        added.forEach((field, value) -> Instances.set(field, existing, value));
     }
 
     @Override
-    public void refill(Object there, StateReader from) {
-        ((Saveable) there).reknit$refill(from);
+    public void refill(Object existing, StateReader from) {
+        ((Saveable) existing).reknit$refill(from);
     }
 }

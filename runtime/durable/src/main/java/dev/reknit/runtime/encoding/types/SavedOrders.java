@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * the added ones. Not thread-safe.
  */
 public final class SavedOrders {
-    private @Nullable Object examined;
+    private @Nullable Object lastOutOfOrder;
     private boolean isReported;
 
     /** Checks the next saved element or key, before it is added to its collection. */
     @SuppressWarnings("unchecked") // The comparator accepts the elements of its collection.
     public void check(Object collection, @Nullable Object next) {
-        if (isReported || collection == examined) {
+        if (isReported || collection == lastOutOfOrder) {
             return;
         }
         Comparator<?> order = null;
@@ -37,7 +37,8 @@ public final class SavedOrders {
             earlier = queue.peek();
         }
         if (order != null && next != null && ((Comparator<@Nullable Object>) order).compare(earlier, next) > 0) {
-            examined = collection;
+            lastOutOfOrder = collection;
+            // Warn only if recovery has combined the comparator from pieces, into an order that no field has.
             isReported = WholeComparators.isReassembled(order);
             if (isReported) {
                 Environment.current()

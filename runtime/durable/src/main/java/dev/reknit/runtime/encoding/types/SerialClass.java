@@ -42,7 +42,7 @@ record SerialClass(
                     : FieldsSerializer.levels(type).stream()
                             .map(each -> Serializable.class.isAssignableFrom(each)
                                     ? Level.of(each)
-                                    : Level.above(each, type))
+                                    : Level.ofNonSerializable(each, type))
                             .filter(Objects::nonNull)
                             .toList();
             return new SerialClass(
@@ -75,10 +75,11 @@ record SerialClass(
         }
 
         /**
-         * Returns a superclass that is not serializable, with its data. Serialization would drop that data, as it would the
-         * id of a base entity. Null if there is none, or if the class is replaced or belongs to a supported library.
+         * Describes a superclass that is not serializable, to save the data that serialization would drop, such as the
+         * id of a base entity. Null if it has no data, or if {@code type} has {@code writeReplace} or belongs to a
+         * supported library.
          */
-        static @Nullable Level above(Class<?> level, Class<?> type) {
+        static @Nullable Level ofNonSerializable(Class<?> level, Class<?> type) {
             if (LibraryTypes.isKnown(type) || inherited(type, "writeReplace") != null) {
                 return null;
             }

@@ -19,7 +19,7 @@ public final class Serializers {
     static final String UNNAMED =
             "which is a local or anonymous class, whose name is not stable: make it a static nested class";
 
-    private static final ClassValue<Serializer> FORMS = new ClassCache<>() {
+    private static final ClassValue<Serializer> BY_CLASS = new ClassCache<>() {
         @Override
         protected Serializer computeValue(Class<?> type) {
             return find(type);
@@ -30,7 +30,7 @@ public final class Serializers {
 
     /** Returns the serializer of a class. For a class that cannot be saved, that is a {@link RefusedSerializer}. */
     public static Serializer of(Class<?> type) {
-        return FORMS.get(type);
+        return BY_CLASS.get(type);
     }
 
     /** Returns the serializer of an object. */
@@ -53,8 +53,10 @@ public final class Serializers {
             return ArraySerializer.of(type);
         }
         if (Enum.class.isAssignableFrom(type)) {
+            // A constant with a body has its own subclass of the enum.
             return type.isEnum() ? new EnumSerializer(type) : of(type.getSuperclass());
         }
+        // bean(type) skips the subclasses that a container has generated.
         if (Saveable.class.isAssignableFrom(type) && !CapturableTypes.isLibrary(GeneratedClasses.bean(type))) {
             Class<?> woven = GeneratedClasses.bean(type);
             return woven != type && Saveable.class.isAssignableFrom(woven)
@@ -123,7 +125,7 @@ public final class Serializers {
                         + Remedies.forSubclassOf(base.getName());
     }
 
-    /** Returns whether every value of a declared type is written inline. */
+    /** Returns whether every value of a declared type is written <i>inline</i>: in place, without a number. */
     static boolean isValue(Class<?> type) {
         return type.isPrimitive()
                 || type == String.class

@@ -21,7 +21,9 @@ import java.util.function.LongConsumer;
  */
 public final class SupersededValues {
     private final StoredGraph stored;
+    /** For the bytes of each record, the offsets of its superseded values. */
     private final Map<byte[], BitSet> positions = new IdentityHashMap<>(0);
+
     private final LongConsumer noteObject = number -> hasObject = true;
 
     /** Whether the value that was scanned last refers to an object. Other values are simply read. */
@@ -37,11 +39,12 @@ public final class SupersededValues {
      * @param at the offset of the contents in the map's own record
      */
     public void find(int slot, int at) {
+        // What follows the map's own record: further entries (MORE), and changes by key (CHANGES).
         List<Piece> pieces = stored.pieces(slot);
         ByteInput own = stored.input(slot);
         own.at = at;
-        // The last change of each key, as the input behind that key.
-        Map<ByteBuffer, ByteInput> last = new HashMap<>();
+        // The newest value of each changed key; empty if the key was removed.
+        Map<ByteBuffer, ByteInput> lastValues = new HashMap<>();
         for (Piece each : pieces) {
             ByteInput in = stored.input(each);
             while (each.kind() == DescriptorTable.CHANGES && !in.atEnd()) {
@@ -52,27 +55,27 @@ public final class SupersededValues {
                     stored.scan().skip('L', in, null);
                 }
                 value.end = in.at;
-                ByteInput earlier = last.put(key, value);
+                ByteInput earlier = lastValues.put(key, value);
                 if (earlier != null && !earlier.atEnd()) {
-                    skipValue(earlier, true);
+                    scanValue(earlier, /* isSuperseded= */ true);
                 }
             }
         }
-        findInContents(own, last);
+        findInContents(own, lastValues);
         for (Piece each : pieces) {
             if (each.kind() == DescriptorTable.MORE) {
-                findInContents(stored.input(each), last);
+                findInContents(stored.input(each), lastValues);
             }
         }
     }
 
     private void findInContents(ByteInput in, Map<ByteBuffer, ?> changed) {
         while (!in.atEnd()) {
-            skipValue(in, changed.containsKey(stored.scan().reference(in)));
+            scanValue(in, changed.containsKey(stored.scan().reference(in)));
         }
     }
 
-    private void skipValue(ByteInput in, boolean isSuperseded) {
+    private void scanValue(ByteInput in, boolean isSuperseded) {
         int from = in.at;
         hasObject = false;
         stored.scan().skip('L', in, noteObject);
@@ -83,8 +86,8 @@ public final class SupersededValues {
 
     /** Skips the next value if it is superseded, and returns whether it was. */
     public boolean skip(ByteInput in) {
-        BitSet inPart = positions.isEmpty() ? null : positions.get(in.bytes);
-        if (inPart == null || !inPart.get(in.at)) {
+        BitSet offsets = positions.isEmpty() ? null : positions.get(in.bytes);
+        if (offsets == null || !offsets.get(in.at)) {
             return false;
         }
         stored.scan().skip('L', in, null);

@@ -32,7 +32,7 @@ public final class TypeArguments {
     private static final int MAX_ELEMENTS = 4;
 
     /** The maximum number of elements visited in an array or collection, most of which may be null. */
-    private static final int MAX_PLACES = 1 << 10;
+    private static final int MAX_VISITED = 1 << 10;
 
     /** The saved fields of a class whose types have arguments or are variables. */
     private static final ClassValue<List<Field>> GENERIC = new ClassValue<>() {
@@ -78,7 +78,7 @@ public final class TypeArguments {
         Map<Field, ResolvedType> fields = of(type, each -> !isOfPlatform(each));
         return object -> fields.forEach((field, declared) -> {
             String name = field.getDeclaringClass().getName() + '.' + field.getName();
-            // An entry with such a key is never found. Any other value may be a marker of the container.
+            // An entry with such a key is never found. Any other value may be a sentinel of the container.
             BiConsumer<String, Boolean> mismatches =
                     (text, isKey) -> to.accept(new Difference(Difference.Effect.UNREAD, name, text, isKey));
             check(new TypeArguments(Variable.of(field), mismatches), declared, Instances.get(field, object));
@@ -106,10 +106,12 @@ public final class TypeArguments {
      * Returns whether a type has a type argument that can be checked here. Type arguments outside of application
      * classes are checked by {@link ElementTypes}.
      */
-    private static boolean hasCheckedArgument(ResolvedType type, boolean within, Predicate<Class<?>> isChecked) {
-        boolean below = within || !isOfPlatform(type.raw());
-        return (within && isChecked.test(type.raw()))
-                || type.arguments().stream().anyMatch(each -> hasCheckedArgument(each, below, isChecked));
+    private static boolean hasCheckedArgument(
+            ResolvedType type, boolean isInApplicationType, Predicate<Class<?>> isChecked) {
+        boolean argumentsAreInApplicationType = isInApplicationType || !isOfPlatform(type.raw());
+        return (isInApplicationType && isChecked.test(type.raw()))
+                || type.arguments().stream()
+                        .anyMatch(each -> hasCheckedArgument(each, argumentsAreInApplicationType, isChecked));
     }
 
     private static boolean isOfPlatform(Class<?> type) {
@@ -118,7 +120,7 @@ public final class TypeArguments {
 
     /**
      * Returns whether a type is a final JDK class. Only such types can be checked reliably, since containers may store
-     * their own markers among the elements, and use {@code Object[]}.
+     * their own sentinels among the elements, and use {@code Object[]}.
      */
     private static boolean isFinalOfPlatform(Class<?> type) {
         return isOfPlatform(type) && !type.isArray() && Modifier.isFinal(type.getModifiers());
@@ -134,19 +136,19 @@ public final class TypeArguments {
     }
 
     private static void check(TypeArguments check, ResolvedType declared, @Nullable Object value) {
-        Queue<Declared> ahead = new ArrayDeque<>();
-        check.add(declared, value, false, ahead);
+        Queue<Declared> pending = new ArrayDeque<>();
+        check.add(declared, value, /* isKey= */ false, pending);
         try {
-            for (int left = MAX_OBJECTS; left > 0 && !ahead.isEmpty(); left--) {
-                Declared next = ahead.remove();
-                check.addParts(next.type(), next.value(), ahead);
+            for (int left = MAX_OBJECTS; left > 0 && !pending.isEmpty(); left--) {
+                Declared next = pending.remove();
+                check.addParts(next.type(), next.value(), pending);
             }
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
         }
     }
 
-    private void add(ResolvedType type, @Nullable Object value, boolean isKey, Queue<Declared> ahead) {
+    private void add(ResolvedType type, @Nullable Object value, boolean isKey, Queue<Declared> pending) {
         if (value == null) {
             return;
         }
@@ -161,38 +163,38 @@ public final class TypeArguments {
                 mismatches.accept(text, isKey);
             }
         } else if (!type.arguments().isEmpty()) {
-            ahead.add(new Declared(type, value));
+            pending.add(new Declared(type, value));
         }
     }
 
-    private void addParts(ResolvedType type, Object value, Queue<Declared> ahead) throws IllegalAccessException {
+    private void addParts(ResolvedType type, Object value, Queue<Declared> pending) throws IllegalAccessException {
         List<ResolvedType> arguments = type.argumentsAs(ElementTypes.container(value));
         if (!isOfPlatform(type.raw())) {
             Map<Type, ResolvedType> bound = type.variablesOf(value.getClass());
             for (Field each : GENERIC.get(value.getClass())) {
-                add(ResolvedType.of(each.getGenericType(), bound), each.get(value), false, ahead);
+                add(ResolvedType.of(each.getGenericType(), bound), each.get(value), /* isKey= */ false, pending);
             }
         } else if (arguments.isEmpty()) {
             return; // The declared type, such as Supplier, says nothing about the contents.
         } else if (value instanceof Map<?, ?> map && arguments.size() == 2) {
-            addSome(arguments.get(0), map.keySet(), ahead);
-            addSome(arguments.get(1), map.values(), ahead);
+            addSome(arguments.get(0), map.keySet(), pending);
+            addSome(arguments.get(1), map.values(), pending);
         } else if (value instanceof Collection<?> all) {
-            addSome(arguments.get(0), all, ahead);
+            addSome(arguments.get(0), all, pending);
         } else if (value instanceof Object[] all) {
-            addSome(arguments.get(0), Arrays.asList(all), ahead);
+            addSome(arguments.get(0), Arrays.asList(all), pending);
         } else if (value instanceof Optional<?> optional) {
-            add(arguments.get(0), optional.orElse(null), false, ahead);
+            add(arguments.get(0), optional.orElse(null), /* isKey= */ false, pending);
         } else if (value instanceof AtomicReference<?> reference) {
-            add(arguments.get(0), reference.get(), false, ahead);
+            add(arguments.get(0), reference.get(), /* isKey= */ false, pending);
         }
     }
 
-    private void addSome(ResolvedType type, Collection<?> all, Queue<Declared> ahead) {
-        int places = MAX_PLACES;
+    private void addSome(ResolvedType type, Collection<?> all, Queue<Declared> pending) {
+        int places = MAX_VISITED;
         int elements = MAX_ELEMENTS;
         for (Object each : all) {
-            add(type, each, all instanceof Set, ahead);
+            add(type, each, all instanceof Set, pending);
             if (--places == 0 || (each != null && --elements == 0)) {
                 return;
             }

@@ -93,6 +93,7 @@ public final class UnsavedFields {
 
     /** Reports those of some fields that are null, 0 or false in an object, once for each class. */
     static void reportUnset(List<Field> fields, Object made) {
+        // An instance of this class in the environment is the flag that silence sets.
         if (Environment.current().existingPart(UnsavedFields.class) != null) {
             return;
         }
@@ -110,6 +111,7 @@ public final class UnsavedFields {
         }
     }
 
+    /** Returns whether a value is null, 0 or false, like the element of a new array of the field's type. */
     static boolean isDefault(Field field, @Nullable Object value) {
         return Objects.equals(value, Array.get(Array.newInstance(field.getType(), 1), 0));
     }

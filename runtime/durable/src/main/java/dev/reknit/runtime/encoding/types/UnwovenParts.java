@@ -114,9 +114,10 @@ public final class UnwovenParts {
                 && String.valueOf(failure.getMessage()).contains("reknit");
     }
 
+    /** Throws if the state has an object of one of the classes. Walks it by encoding it, and discards the bytes. */
     private static void checkReachable(Object root, Set<Class<?>> unwoven) {
         StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
-        to.trace(new ReferencePath());
+        to.trace(new ReferencePath()); // Makes the writer throw a Refusal for an unsaveable value.
         to.putObject(root);
         while (!to.queue().isEmpty()) {
             Object object = to.queue().take();

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * comparator or to one with the same wrappers. Thread-safe.
  */
 public final class WholeComparators {
-    /** The first index. Each comparator of a field has an even index, and its reverse the next one. */
+    /** The first {@link Name#index} of such names. Each comparator has an even one, and its reverse the next. */
     public static final int FIRST = 1 << 17;
 
     private static final Map<Object, Names> NAMES = Caffeine.newBuilder()
@@ -53,6 +53,7 @@ public final class WholeComparators {
     /** One instance of each list of fields, for all collections and comparators. */
     private static final Map<List<Name>, List<Name>> INTERNED = new ConcurrentHashMap<>();
 
+    /** What is known of one comparator. Also its <i>token</i>, which identifies it without keeping it alive. */
     private static final class Names {
         final CopyOnWriteArrayList<Origin> origins = new CopyOnWriteArrayList<>();
 
@@ -120,7 +121,7 @@ public final class WholeComparators {
                 synchronized (names) {
                     names.collectionFields = with(names.collectionFields, name);
                 }
-                belongsTo(collection, name);
+                assignToField(collection, name);
             }
         });
     }
@@ -139,7 +140,7 @@ public final class WholeComparators {
     public static void reassigned(@Nullable Object value, String owner, String field, Map<Name, StateWriter> searches) {
         Name name = new Name(owner, field, 0);
         if (value instanceof Collection || value instanceof Map) {
-            belongsTo(value, name);
+            assignToField(value, name);
         }
         if (!(value instanceof TreeSet || value instanceof TreeMap)) { // These need no search.
             StateWriter search =
@@ -147,7 +148,7 @@ public final class WholeComparators {
                         @Override
                         public void putComparator(Object collection, @Nullable Comparator<?> order) {
                             if (order != null) {
-                                belongsTo(collection, name);
+                                assignToField(collection, name);
                             }
                         }
                     });
@@ -160,7 +161,7 @@ public final class WholeComparators {
         return fields.contains(new Name(name.owner(), name.field(), 0));
     }
 
-    private static void belongsTo(Object collection, Name field) {
+    private static void assignToField(Object collection, Name field) {
         List<Name> fields = with(fieldsOf(collection), field);
         if (!SortedLabels.set(collection, fields)) {
             FIELDS.put(collection, fields);
@@ -183,8 +184,8 @@ public final class WholeComparators {
     }
 
     /**
-     * Returns the constant that names a comparator outside the collection of its field, since an edit of that field must
-     * not reorder other collections. Returns null if the name of the field applies.
+     * Returns the constant that names a comparator outside the collection of its field, since an edit of that field
+     * must not reorder other collections. Returns null if the name of the field applies.
      *
      * @param collection the sorted collection of the JDK whose comparator is written; null for any other holder
      */
@@ -208,7 +209,7 @@ public final class WholeComparators {
     /** Returns whether a collection has a comparator that one other field names, and that a constant holds. */
     public static boolean isOutsideItsField(@Nullable Object order, Object collection, StateTypes types) {
         Names names = order == null ? null : NAMES.get(order);
-        if (order == null || names == null || (!types.owners().isExclusive() && wasData(order))) {
+        if (order == null || names == null || (!types.owners().isExclusive() && isDataInEarlierReleases(order))) {
             return false;
         }
         List<Name> fields = names.origins.stream()
@@ -251,8 +252,9 @@ public final class WholeComparators {
     }
 
     /**
-     * Returns the name that another durable object has given to a comparator, if this object's comparator of that name has
-     * the same wrappers. The names of the lambdas inside would mean the same, but only until the wrappers are edited.
+     * Returns the name that another durable object has given to a comparator, if this object's comparator of that name
+     * has the same wrappers. The names of the lambdas inside would mean the same, but only until the wrappers are
+     * edited.
      */
     private static @Nullable Origin ofAnotherObject(Names names, StateWriter to) {
         StateTypes types = to.types();
@@ -299,10 +301,10 @@ public final class WholeComparators {
      * A wrapper that was saved as data is always put together, so it counts only if it now wraps a whole comparator.
      */
     static boolean isReassembled(Comparator<?> order) {
-        return !hasName(order, 0)
-                && !hasName(Collections.reverseOrder(order), 1)
+        return !hasName(order, /* parity= */ 0)
+                && !hasName(Collections.reverseOrder(order), /* parity= */ 1)
                 && ConstructorValues.needsName(order)
-                && (wasData(order)
+                && (isDataInEarlierReleases(order)
                         ? wrapsWhole(order)
                         : !ComparatorConstants.isReversedByConstant(Collections.reverseOrder(order)));
     }
@@ -326,7 +328,7 @@ public final class WholeComparators {
     /** Returns the name of a comparator; null if it has none that recovery can resolve. */
     public static @Nullable Name name(Object order, StateWriter to) {
         Names names = NAMES.get(order);
-        if (names == null || (to.types() != null && !to.owners().isExclusive() && wasData(order))) {
+        if (names == null || (to.types() != null && !to.owners().isExclusive() && isDataInEarlierReleases(order))) {
             return null;
         }
         Origin origin = names.chosen;
@@ -349,7 +351,7 @@ public final class WholeComparators {
     }
 
     /** Returns whether earlier releases save a comparator as data around a named one. They cannot read its own name. */
-    private static boolean wasData(Object order) {
+    private static boolean isDataInEarlierReleases(Object order) {
         Object core = ComparatorConstants.isReversing(order) ? ((Comparator<?>) order).reversed() : order;
         return !ConstructorValues.isNamed(core) && ConstructorValues.needsName(core);
     }
