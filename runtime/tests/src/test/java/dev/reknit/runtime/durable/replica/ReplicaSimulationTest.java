@@ -30,8 +30,8 @@ class ReplicaSimulationTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "changes from outside are not noticed, UnsavedState, tell, strayed",
-        "a standby keeps a call that was taken back, ReplicaCall$RepeatedUndo, undo, strayed",
+        "changes from outside are not noticed, UnsavedState, changedOutside, markDiverged",
+        "a standby keeps a call that was taken back, ReplicaCall$RepeatedUndo, undo, markDiverged",
         "a standby that has missed a change is trusted, ReplicaSet, findStrays, fallBehind",
         "a successor builds on the numbers of another, ReplicaCall, promote, succeed"
     })
