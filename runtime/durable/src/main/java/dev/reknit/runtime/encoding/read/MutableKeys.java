@@ -60,8 +60,8 @@ final class MutableKeys {
         }
     }
 
-    /** Notes a change of a collection within a part, whose hash code may depend on it. */
-    void nestedChange() {
+    /** Has the next {@link #verify()} check the keys of all classes, since a hash code may have changed unnoticed. */
+    void verifyAllNext() {
         mayHaveMoved = true;
     }
 
