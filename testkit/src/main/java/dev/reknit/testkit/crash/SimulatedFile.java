@@ -50,7 +50,7 @@ final class SimulatedFile implements DataFile {
     }
 
     @Override
-    public boolean prepareDirectCommits(String current) {
+    public boolean prepareDirectCommits() {
         return true;
     }
 

@@ -40,13 +40,14 @@ public interface DataFile extends AutoCloseable {
 
     /**
      * Prepares this journal segment to be written and fsynced by the application's threads, which saves a lone caller
-     * the hand-off to the writer thread. Only a file whose operations need no other thread gains from that. The file is
-     * not renamed afterwards. After an unchecked exception on such a thread, the writer thread writes and fsyncs again.
+     * the hand-off to the writer thread. Only a file whose operations need no other thread gains from that. After an
+     * unchecked exception on such a thread, the writer thread writes and fsyncs again.
      *
-     * @param name the current name of the file
+     * <p>The first call precedes any rename of the open file. Later calls only ask for its result.
+     *
      * @return false, as by default, if only the writer thread is to commit
      */
-    default boolean prepareDirectCommits(String name) {
+    default boolean prepareDirectCommits() {
         return false;
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class DiskFile implements DataFile {
     private final FileChannel channel;
     private final @Nullable DiskFolder folder;
+
+    /** The name under which the file was opened, until direct commits are prepared; it may then name another file. */
+    @GuardedBy("this")
+    private @Nullable String name;
+
     private volatile @Nullable UninterruptibleFile direct;
 
     /**
@@ -22,15 +28,17 @@ final class DiskFile implements DataFile {
      *
      * @param folder whose lock is verified before each write and after each fsync; null for a file that is only read
      */
-    DiskFile(FileChannel channel, @Nullable DiskFolder folder) {
+    DiskFile(FileChannel channel, @Nullable DiskFolder folder, String name) {
         this.channel = channel;
         this.folder = folder;
+        this.name = name;
     }
 
     @Override
-    public boolean prepareDirectCommits(String name) {
-        if (direct == null) {
+    public synchronized boolean prepareDirectCommits() {
+        if (name != null) {
             direct = lockedFolder().openUninterruptible(name);
+            name = null;
         }
         return direct != null;
     }

@@ -99,7 +99,7 @@ public final class DiskFolder implements Folder {
             lock.checkHeld();
             return openOwners(path.resolve(name), options);
         });
-        return new DiskFile(channel, this);
+        return new DiskFile(channel, this, name);
     }
 
     /**

@@ -43,7 +43,7 @@ public final class ReadOnlyFolder extends ReadFolder {
     @Override
     public DataFile open(String name) throws IOException {
         FileChannel channel = IoThread.call(() -> FileChannel.open(path.resolve(name), StandardOpenOption.READ));
-        return new ReadOnlyFile(new DiskFile(channel, null));
+        return new ReadOnlyFile(new DiskFile(channel, null, name));
     }
 
     @Override

@@ -85,7 +85,7 @@ final class Segment implements AutoCloseable {
      * repeated if a caller abandons it.
      */
     boolean prepareDirectCommits() {
-        return cipher == null && file.prepareDirectCommits(name);
+        return cipher == null && file.prepareDirectCommits();
     }
 
     /** Encrypts records in place and assigns them the next bytes, without writing them. */

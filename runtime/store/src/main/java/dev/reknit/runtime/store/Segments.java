@@ -122,9 +122,12 @@ final class Segments {
         return orClose(prepared, () -> {
             prepared.write(0, header.bytes());
             prepared.force();
+            Segment segment =
+                    new Segment(header, prepared, FileHeader.BYTES, cipher, new SegmentOffsets(header.number()));
+            segment.prepareDirectCommits(); // A file can reopen itself only under the name with which it was created.
             folder.rename(TEMPORARY, header.file());
             folder.sync();
-            return new Segment(header, prepared, FileHeader.BYTES, cipher, new SegmentOffsets(header.number()));
+            return segment;
         });
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.Durability;
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
+import dev.reknit.runtime.store.internal.StagedFolder;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -49,6 +50,21 @@ class DirectCommitTest {
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(committers).hasSize(3).containsOnly(OS.WINDOWS.isCurrentOs() ? WRITER : CALLER);
+        }
+    }
+
+    @Test
+    void folderThatMapsNames_leavesTheFileOfThatNameAlone(@TempDir Path path) throws IOException {
+        try (Folder folder = DiskFolder.open(path)) {
+            Log.open(folder, SETTINGS).close();
+            byte[] original = Files.readAllBytes(path.resolve(Segments.name(1)));
+            Folder staged = new StagedFolder(folder, folder);
+            for (int start = 0; start < 3; start++) {
+                try (Log log = Log.open(staged, SETTINGS)) {
+                    assertThat(append(log, Durability.SYNC)).isEqualTo(2L * start + 1);
+                }
+            }
+            assertThat(path.resolve(Segments.name(1))).hasBinaryContent(original);
         }
     }
 
