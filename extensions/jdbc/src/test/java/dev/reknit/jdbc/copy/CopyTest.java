@@ -111,6 +111,8 @@ class CopyTest {
 
     private static void startExpense(Service service, String key) {
         service.expenses().accept(key, 70L);
+        // A run is also WAITING before its first step.
+        await(() -> service.expenses().get().contains(key + " filed"));
         await(() -> Workflows.find("expense", key).orElseThrow().state() == RunState.WAITING);
     }
 
