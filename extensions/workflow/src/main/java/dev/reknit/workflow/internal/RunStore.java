@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the runs of one store, and decides who owns them. Thread-safe.
  *
+ * <p>A process <i>claims</i> a run to become its owner, which raises the run's <i>epoch</i>, a fencing token. The
+ * <i>count of claims</i> restarts at each record or release, so a high count shows owners that made no progress. A run
+ * is <i>active</i> unless it is blocked or has ended. It is <i>due</i> from the time {@link StoredRun#due}: an active
+ * run may then be claimed, and an ended one purged.
+ *
  * <p>Writes are durable on return. {@link #begin}, {@link #replace}, {@link #record} and {@link Inbox#send} instead
  * join the thread's atomic call or transaction, if there is one. An owner's write throws {@link FencedException} unless
  * id and epoch still match.
@@ -55,7 +60,10 @@ public interface RunStore extends AutoCloseable {
      */
     boolean record(StoredRun run, StoredRecord record, RunState state);
 
-    /** Like the other {@code record} method, and sets the reason. */
+    /**
+     * Like the other {@code record} method, and sets the {@link StoredRun#reason}. Both stores override this. The
+     * default drops the reason; it applies only to an older {@code reknit-jdbc} that lacks this method.
+     */
     default boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
         return record(run, record, state);
     }

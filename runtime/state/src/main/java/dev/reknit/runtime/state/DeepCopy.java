@@ -61,6 +61,7 @@ final class DeepCopy {
     private final List<Object> durables = new ArrayList<>();
     private final Node top;
 
+    /** The kind of a node. Unrelated to a class's serialized form, which {@link Layout#form} refers to. */
     enum Form {
         /** Compared by {@link Node#value}. */
         VALUE,
@@ -95,10 +96,10 @@ final class DeepCopy {
         /** The transient fields that are null, 0 or false. */
         List<Field> unsetTransients = List.of();
 
-        /** Whether its class is the application's. */
+        /** Whether it counts as the application's: it is not {@link #isLibrary}, and has a mark or is not foreign. */
         boolean isOwn;
 
-        /** Whether a library defines its serialized form. */
+        /** Whether a {@linkplain DeepCopy#isForeign foreign} class defines its form for Java serialization. */
         boolean isLibrary;
 
         /** The hash and text of a library object, which do not depend on its caches; null if it defines none. */
@@ -338,6 +339,11 @@ final class DeepCopy {
         return !node.fields.isEmpty();
     }
 
+    /**
+     * Reads an object outside the JDK: its elements if it is a collection, and its fields. <i>Foreign</i> describes
+     * where a {@linkplain #isForeign class} comes from. {@link Node#isLibrary} and {@link Node#isOwn} classify the
+     * object for {@link CopyComparison}; an unmarked foreign object without a custom serialized form is neither.
+     */
     private void readObject(Node node, Object object, Class<?> type) throws IllegalAccessException {
         Layout layout = LAYOUTS.get(type);
         boolean isForeign = isForeign(type);
@@ -358,6 +364,8 @@ final class DeepCopy {
             // An unwoven class that is not serializable saves its transient fields. Those that are not final may be
             // caches.
             boolean isSaved = isForeign && Modifier.isFinal(each.getModifiers()) && !(object instanceof Serializable);
+            // A transient field is copied only if it may hold a library's contents, and is no resource. The fields that
+            // a collection inherits from a foreign class are skipped, since its elements were read above.
             if ((!isTransient || ((isLibrary || isSaved) && !isResource)) && !isInherited) {
                 Object value = object == root && rootFields != null
                         ? rootFields.get(each.getDeclaringClass().getName() + '.' + each.getName())

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * copies of the object have cost as much as the search would.
  *
  * <p>An instance also lists the parts that calls on other objects are using {@linkplain UnlockedUse without the lock}.
+ * And it {@linkplain #markJoined notes} that a call has waited for other threads, whose writes its undo log lacks.
  *
  * @hidden Internal; not part of the API.
  */
@@ -51,7 +52,9 @@ public abstract class StateParts {
 
     private static final class Candidate {
         private Membership membership = Membership.UNKNOWN;
+        /** A token for the call that first copied the object; null if none has. */
         private @Nullable Object firstCall;
+
         private long copyCost;
     }
 
@@ -93,7 +96,10 @@ public abstract class StateParts {
         return false;
     }
 
-    /** Has a part compared soon, because a call on another object has changed or restored it. Needs no lock. */
+    /**
+     * Adds a part to those that the durable object compares with their saved contents to find changes. Called when a
+     * call on another object has changed or restored the part. Needs no lock.
+     */
     @Internal
     protected void watch(Object part) {}
 
@@ -215,6 +221,7 @@ public abstract class StateParts {
             candidate.firstCall = call;
         }
         candidate.copyCost += (long) COST_PER_COPY + size;
+        // The first call may still add the object to the state, so a search during it could not rule the object out.
         return candidate.firstCall != call && candidate.copyCost > cost();
     }
 

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directory of objects and their checkpoints. It is stored in the journal, independently of the checkpoint files,
  * so that a damaged or missing file is detected and its object is never mistaken for a new one. It also records
- * removals, as <i>tombstones</i>. A <i>number</i> here identifies a durable object in the journal or a checkpoint file,
- * not a part. Thread-safe.
+ * removals, as <i>tombstones</i>. Thread-safe.
+ *
+ * <p>There are two kinds of <i>number</i> here, and neither is that of a part. {@link Entry#number} and {@link
+ * CheckpointHeader#number} are the id of a durable object in the journal. {@link StoredCheckpoint#number} and {@link
+ * Entry#newest} identify a checkpoint file.
  *
  * <p>An object is entered after each checkpoint. If its first checkpoint did not complete, it has no entry, and is
  * recovered from the journal alone. Before entries are pruned from the journal, all are appended again
@@ -111,7 +114,7 @@ public final class CheckpointDirectory {
     }
 
     /**
-     * Appends one record with the tombstones of some objects.
+     * Removes objects: appends one record with their tombstones, and drops them from this directory and the index.
      *
      * @param objects the objects, each with the numbers that it has in the log
      * @param erases whether the bytes of the objects must be erased; after a crash, the erasure is done when the store
@@ -176,6 +179,7 @@ public final class CheckpointDirectory {
             if (known == null
                     ? !isFormerName(owner)
                     : known.newest() < newestFirst.get(0).number()) {
+                // The object's id, from its oldest file. The condition above compares file numbers.
                 long number = newestFirst.get(newestFirst.size() - 1).header().number();
                 found.put(owner, entry(known, number, newestFirst));
             }
@@ -248,7 +252,10 @@ public final class CheckpointDirectory {
                 .toList();
     }
 
-    /** Removes the entries of lost objects. They start empty when they are next constructed. */
+    /**
+     * Appends a durable record for each lost object, so that it starts empty when it is next constructed. Unlike the
+     * other {@code giveUp}, this changes nothing in memory: it takes effect when the journal is next read.
+     */
     public static void giveUp(Store store, List<Identity> lost) {
         for (Identity each : lost) {
             long unused = store.append(RecordType.OBJECTS, to -> DirectoryItem.putReset(to, each), Durability.SYNC);
@@ -256,7 +263,8 @@ public final class CheckpointDirectory {
     }
 
     /**
-     * Appends the entries again if old entries would keep much of the journal from being pruned.
+     * Returns the position before which the journal may be pruned. If old entries would retain much of the journal,
+     * this first <em>writes</em>: it appends all entries again, and waits until they are durable.
      *
      * @param needed the first position that is needed for other reasons
      * @return the first position that is needed

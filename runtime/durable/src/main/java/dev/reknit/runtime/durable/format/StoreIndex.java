@@ -74,6 +74,8 @@ public final class StoreIndex {
                 beginAfterPacks(packs, names);
             }
             JournalRecord record = JournalRecord.read(position, type, data);
+            // Packs replace only the records of objects. The index still needs the clean shutdowns (Run), and the
+            // outcomes of transactions (Unit), which other stores may ask for.
             if (isPastPacks || record instanceof JournalRecord.Run || record instanceof JournalRecord.Unit) {
                 log.read(record);
             }
@@ -128,12 +130,16 @@ public final class StoreIndex {
         }
     }
 
-    /** Returns the checkpoint files that are missing, except for those that compaction has moved into packs. */
+    /**
+     * Returns the checkpoint files that are missing, except for those that compaction has moved into packs. Also drops
+     * such an object's entry from the {@link #directory} in memory, if the pack supersedes all its files.
+     */
     public List<MissingCheckpoint> missingCheckpoints() {
         List<MissingCheckpoint> missing = new ArrayList<>();
         for (MissingCheckpoint each : MissingCheckpoint.in(directory, files, damaged.keySet())) {
             PackedObject packed = packedIfIntact(each.owner());
             CheckpointDirectory.Entry entry = directory.find(each.owner());
+            // The pack's image, a whole state, supersedes the files with numbers up to packed.file(), but no later one.
             if (packed == null || packed.image() == null || each.newest() > packed.file()) {
                 missing.add(each);
             } else if (entry != null && entry.newest() <= packed.file()) {
@@ -181,6 +187,7 @@ public final class StoreIndex {
             return true;
         }
         PackedObject packed = packed(identity);
+        // If the journal lacks the object's first records (it is not whole), those may have had changes.
         return packed != null ? !packed.isOnlyDeclared() : logged != null && !logged.isWhole();
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which objects belong to the state of a replicated object, and rejects writes to them outside of journaled
- * calls. Such a write is detected after it has happened: the writer gets an exception, and the instance is
+ * calls. Such a write is detected after it has happened: the writer normally gets an exception, and the instance is
  * <i>spoiled</i> until its store has reloaded it. Guarded by the object's lock, except for {@link #written}.
  */
 final class ReplicaParts implements ObjectTable.Listener {
@@ -117,6 +117,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     }
 
     private boolean isPart(Object object) {
+        // The undo log passes an Undo in place of an object that it cannot identify, which may be a part.
         if (object == self || object instanceof Undo) {
             return true;
         }
@@ -143,7 +144,11 @@ final class ReplicaParts implements ObjectTable.Listener {
         changed = ChangedParts.nothing();
     }
 
-    /** Called on the writing thread, after a part was written outside of this object's scopes. */
+    /**
+     * Called on the writing thread, after a part was written outside of this object's scopes. A write by the holder of
+     * the object's lock is accepted. Any other write spoils the instance. It also throws, unless the thread is in a
+     * scope on another object, or is rolling one back; the reload then discards the write without an exception.
+     */
     @Override
     public void written(Object object) {
         Marked marked = (Marked) object;

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaTrial implements ReplicatedStore.Trial {
     private final ReplicatedObject replica;
     private final ReplicaParts parts;
+    /** The time of the latest call. It is the same on all members, so it serves as the fingerprint's salt. */
     private long lastMillis;
+
     private boolean saved;
 
     ReplicaTrial(ReplicatedObject replica, ReplicaParts parts) {
@@ -60,7 +62,12 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
         return Arrays.equals(fingerprint(fingerprint), fingerprint);
     }
 
-    /** Hashes the changes so far. {@code model} is another member's fingerprint to be compared with, or null. */
+    /**
+     * Hashes the changes so far.
+     *
+     * @param model another member's fingerprint, or null. It lists the large objects that this other member has hashed
+     *     in full instead of by their changes; the hashes can only match if the same is done here
+     */
     private byte[] fingerprint(byte @Nullable [] model) {
         return parts.fingerprints().take(Objects.requireNonNull(UndoLog.current()), lastMillis, model);
     }

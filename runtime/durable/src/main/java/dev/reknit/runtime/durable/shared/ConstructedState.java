@@ -30,9 +30,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resets the caches of a shared object. After a change of another process, non-final {@link UnsavedFields} return to
- * their constructed values. After a rollback, transient fields return to their values before the call, since they may
- * hold services. No object in them is cleared.
+ * Resets the caches of a {@link SharedObject}. After a change of another process, non-final {@link UnsavedFields}
+ * return to their constructed values. These include what the <i>factory</i> has injected: the application's function
+ * that constructs the object for {@code Checkpoints.get}.
+ *
+ * <p>After a rollback, the non-final transient fields of the object and its {@link #keptParts} return to their values
+ * before the call ({@link #captureCaches}), since they may hold services. For other parts those values are unknown, so
+ * {@link #resetAfterRollback} resets some fields, and reports those that may be stale. No object in a field is cleared.
  *
  * <p>Thread-safe, but the methods that read the state need the object's lock.
  */
@@ -157,11 +161,15 @@ final class ConstructedState {
     }
 
     /**
-     * Resets the caches of the parts that calls do not capture, because there may be any number of them.
+     * Handles the parts that calls do not capture, because there may be any number of them. Their transient fields that
+     * hold immutable values return to their initial values, unless a class of the state has {@code @AfterRecovery}
+     * methods. Fields that still hold a mutable object are reported.
      *
      * @param notReset receives the names of the fields that may be stale
      */
     void resetAfterRollback(UnsavedState state, Consumer<String> notReset) {
+        // The classes of the parts that are saved field by field. The helper for the records of other processes
+        // ("foreign") lists them; the argument is only needed to create that helper.
         List<Class<?>> saved = state.foreign(UnsavedFields.INDEPENDENT).classes();
         Predicate<Object> isPart = state.table()::isKnown;
         Set<Field> stale = new LinkedHashSet<>();
@@ -247,8 +255,9 @@ final class ConstructedState {
         Deque<Object> toVisit = new ArrayDeque<>();
         for (Object next = root; next != null; next = toVisit.poll()) {
             if (isOwn(next, root) && parts.add(next)) {
+                // Encoding an object lists its references. But until the root has become durable, a lock or bean in one
+                // of its final fields can end that encoding early, so those fields are also read directly.
                 encoding.forEachHeld(next, toVisit::add);
-                // The encoding of a new object stops at a lock or bean, which only a durable one may have.
                 UnsavedFields.of(next.getClass()).forEachInFinalField(next, toVisit::add);
             }
         }

@@ -31,9 +31,13 @@ final class DeferredContents {
 
     private final ObjectLoader loader;
     private final StoredGraph stored;
+    /** The deferred collections whose filling has not resumed, by slot: their index in the stored graph. */
     private final Map<Integer, Waiting> waiting = new HashMap<>();
+    /** The collections in the order of their deferral. One that has left {@link #waiting} meanwhile is skipped. */
     private final Deque<Waiting> order = new ArrayDeque<>();
+    /** The collections that {@link #fillAllBut} has taken from {@link #order}, and left for {@link #fillAll}. */
     private final Deque<Waiting> postponed = new ArrayDeque<>();
+    /** The slots that {@link #fill} has visited in its search for the collections that keys refer to. */
     private final BitSet seen = new BitSet();
 
     /** The collections that were filled late since the last {@link #refillDefective}. */
@@ -184,6 +188,7 @@ final class DeferredContents {
         for (int pass = 0, before = Integer.MAX_VALUE;
                 defective.length > 0 && defective.length < before && pass < MAX_PASSES;
                 pass++) {
+            // The first pass need not reduce the count: a second one follows if any collection is still defective.
             before = pass == 0 ? Integer.MAX_VALUE : defective.length;
             Arrays.stream(defective).forEach(each -> fillAgain(each, /* isLast= */ false));
             defective = defective(all);

@@ -140,12 +140,15 @@ final class UnknownParts {
         if (serializer.type() == ConstructorValues.Name.class) {
             return !canResolve.test(type, in);
         }
+        // The value of a StateCodec has no fields, but a count and that many components, which are only skipped. 'L' is
+        // the JVM's type letter for a reference; any other letter is that of a primitive.
         for (int left = type.descriptor.kind() == Kind.CODEC ? in.countOfWhatIsLeft() : 0; left > 0; left--) {
             stored.scan().skip('L', in, /* numbers= */ null);
         }
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         for (int i = 0; i < type.fields().size(); i++) {
             char letter = type.fields().get(i).letter();
+            // Skips primitives and removed fields: unknown() lists the stored fields that match no current field.
             if (letter != 'L' || (mapping != null && Arrays.binarySearch(mapping.unknown(), i) >= 0)) {
                 stored.scan().skip(letter, in, /* numbers= */ null);
             } else if (isUnknownReference(in, targets)) {
@@ -155,6 +158,7 @@ final class UnknownParts {
         return false;
     }
 
+    /** Reads one reference. An inline value is examined now; the slot of an object is added to {@code targets}. */
     private boolean isUnknownReference(ByteInput in, List<Integer> targets) {
         if (in.atEnd() || in.bytes[in.at] != Tag.VALUE) {
             stored.scan().skip('L', in, number -> targets.add(stored.slot(number)));

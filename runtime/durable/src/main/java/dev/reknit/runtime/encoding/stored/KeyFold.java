@@ -31,19 +31,23 @@ public final class KeyFold {
         to.putBytes(in.bytes, fields, in.at - fields);
         copyUnchanged(in, changes, isMap, to);
         for (Piece each : pieces) {
+            // A MORE chunk continues the original contents; a CHANGES chunk has puts and removals.
             if (each.kind() == DescriptorTable.MORE) {
                 copyUnchanged(stored.input(each), changes, isMap, to);
             }
         }
         for (Change each : changes.values()) {
             if (each.there) {
-                to.between();
+                to.between(); // Lets the output begin a new chunk here, between two entries.
                 to.putBytes(each.bytes, each.from, each.to - each.from);
             }
         }
     }
 
-    /** The last change of a key: whether the key is present, and if so, the bytes of the key and value. */
+    /**
+     * The last change of a key. {@code there} is true for a put, and false for a removal. The range of {@code bytes}
+     * has the key, followed by the value if it was put into a map.
+     */
     private record Change(boolean there, byte[] bytes, int from, int to) {}
 
     private Map<ByteBuffer, Change> changes(List<Piece> pieces, boolean isMap) {
