@@ -9,6 +9,10 @@ import java.util.Objects;
 /**
  * An undo entry for a concurrent collection. The old value is not known before the change, because other threads may
  * intervene. So the entry is logged first, and is filled in while the change is made.
+ *
+ * <p>The collection calls {@link #logged}, makes the change, and sets {@link #done}. If the change throws, the flag
+ * stays false, and a rollback skips the entry. A rollback clears the flag before it calls {@link #rollBack}, so that a
+ * repeated rollback does not undo the change twice.
  */
 abstract class Change {
     private static final Undo UNDO = new ChangeUndo();

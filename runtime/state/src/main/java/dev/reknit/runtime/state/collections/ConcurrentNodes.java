@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Between another thread's change and its report, the recorded indexes are wrong. To detect this interval, the
  * changes in progress are counted if the queue belongs to a durable object. A change that fails remains counted, since
  * it may not have been reported.
+ *
+ * <p>A {@code change} parameter is the undo entry that the caller has already logged. It is null outside of scopes and
+ * in a rollback. A rollback skips an entry that is not {@code done}, so that flag is set before the report, which might
+ * fail.
  */
 final class ConcurrentNodes<E> extends SpliceSource {
     /** The elements. Other classes may read this deque, but must not change it. */
@@ -104,6 +108,9 @@ final class ConcurrentNodes<E> extends SpliceSource {
         }
     }
 
+    /**
+     * Returns whether a change is not reported yet. The store then compares the queue instead of using the recorder.
+     */
     @Override
     boolean isChanging() {
         return changesInProgress.get() != 0;

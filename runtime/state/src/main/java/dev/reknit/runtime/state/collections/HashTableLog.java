@@ -9,6 +9,16 @@ import org.jspecify.annotations.Nullable;
  * The {@link MapLog} of a {@code HashMap} or {@code HashSet}. It also tracks the table's length and reports changes of
  * the iteration order, because a call that recovery replays must iterate {@linkplain IterationOrder in the same order}
  * as the original.
+ *
+ * <p>The order depends on the table's length, and on the order within each bin. It is reproduced only for <i>small</i>
+ * tables, of up to {@link BinOrder#MAX_ENTRIES} entries. This class acts at three points:
+ *
+ * <ol>
+ *   <li>At each insertion, it computes the length that the JDK has chosen, which is saved with the entries.
+ *   <li>Before a replayable call iterates, {@link #hasSteadyOrder} decides whether a replay will see the same order.
+ *   <li>A rollback restores the entries, but may leave a longer table or a reordered bin. A replay skips the failed
+ *       call, and would have neither. {@link Keeper#reordered} therefore has the table saved before the next command.
+ * </ol>
  */
 abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Object> extends MapLog<K, V> {
     /** Whether the table has the default load factor, so that its growth can be predicted. */
@@ -20,6 +30,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     /** Whether the table has grown since a rollback last reported it as oversized. */
     private boolean grown;
 
+    /** Whether a key was added or restored since {@link BinOrder} last asked, to decide if the table is saved whole. */
     private boolean anyAdded;
 
     /** Whether another version of Java would have chosen a different table length. */
@@ -107,6 +118,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         int oldSize = count();
         put(key, value);
         steady = false;
+        // A restored value moves nothing, a single entry has only one order, and a large table is never steady.
         if (count() > oldSize && oldSize > 0 && oldSize < BinOrder.MAX_ENTRIES) {
             anyAdded = true;
             Keeper.reordered(collection());

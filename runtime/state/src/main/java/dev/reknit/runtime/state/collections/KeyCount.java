@@ -8,6 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * methods. The map's size then differs from the size expected from all other changes. A concurrent or bulk change
  * through the map itself may cause a false positive. Thread-safe.
  *
+ * <p>The map sets its {@code expectedSize} when it is durable and its key set is first requested outside of scopes.
+ * From then on, its own methods adjust that count for each key that they add or remove. The search for unsaved changes
+ * calls {@link #takeChanged}, which compares the count with the real size, and makes them equal again.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class KeyCount {

@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entries occupy ascending slots of an array, with gaps. A Fenwick tree counts the occupied slots. The array has
  * room for a number of appends proportional to its size, so rebuilding it takes amortized constant time.
+ *
+ * <p>An entry's index is the number of occupied slots before its own. In the slots [-, a, -, b, c], the entry b has
+ * slot 3 and index 1. Removing a only empties its slot, which lowers the indexes of b and c without moving them. The
+ * array never grows: if {@link #add} finds no room, the table discards this index, and builds another when it needs
+ * one.
  */
 final class LinkIndex {
     /** One slot in this many is left free, for entries that a rollback restores. */
@@ -17,6 +22,11 @@ final class LinkIndex {
     private static final int MAX_SHIFTED = 64;
 
     private final @Nullable Link<?, ?>[] slots;
+
+    /**
+     * Element {@code i} counts the entries in the {@code lowestOneBit(i)} slots that end with slot {@code i - 1}.
+     * Element 0 is unused.
+     */
     private final int[] fenwickTree;
 
     LinkIndex(@Nullable Link<?, ?> first, int size) {
@@ -48,6 +58,7 @@ final class LinkIndex {
         return before;
     }
 
+    /** Returns the entry at an index. It follows the longest prefix of the slots that holds {@code index} entries. */
     Link<?, ?> get(int index) {
         int slot = 0;
         int remaining = index;

@@ -23,6 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The index of each change is reported to the <i>recorder</i> ({@link SpliceRecorder}), so that a store can save
  * only the changed ranges.
+ *
+ * <p>Links do not know their indexes. Those of the head and the tail are obvious; for any other, a {@link LinkIndex} is
+ * built on demand, and is then updated with each change. If an index cannot be found cheaply, the recorder is
+ * invalidated, and the store compares all entries instead.
+ *
+ * <p>Each mutator logs first, then changes the table, and then calls {@code reportWrite}, which notifies the keeper if
+ * no scope is open. If a key's hash code may change, {@code logsByKeyElseCopy} copies the whole collection and returns
+ * false, so that no entry is logged.
  */
 final class LinkedHashTable<K, V> extends OrderedContents<K> {
     private HashMap<K, Link<K, V>> table;
@@ -46,6 +54,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         this.table = table;
     }
 
+    /** Also accepts a key that is hashed by identity, since changing its fields cannot move it to another bin. */
     @Override
     boolean keepsItsPlace(Object key) {
         return KeyTypes.hasIdentityHash(key) || super.keepsItsPlace(key);
@@ -166,6 +175,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         UndoLog log = UndoLog.current();
         modCount++;
         if (log != null && !table.isEmpty() && logsByKeyElseCopy(log)) {
+            // The undo entry takes over the old table with its links, so nothing is copied.
             HashMap<K, Link<K, V>> empty = new HashMap<>();
             ChainUndo.logAll(this, table, head, tail, log);
             table = empty;
@@ -225,6 +235,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         present.value = value;
         Link<K, V> next = successor == null ? null : table.get(successor.key);
+        // Relink an entry that is out of place. An unlinked entry has no successor either, so check the tail too.
         if (present.after != next || (next == null && tail != present)) {
             unlink(present);
             link(present, next);
@@ -311,6 +322,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         int at = -1;
         try {
             if (to.canRecord() && updateIndex(link, added - removed)) {
+                // Use the recorder's size: in the middle of a move, the table still counts the unlinked entry.
                 at = indexOf(nowAtIndex, to.size() + added - removed);
             }
         } catch (RuntimeException | VirtualMachineError unindexed) {
@@ -323,7 +335,11 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
     }
 
-    /** Updates the index, or discards it if that fails. Returns false if locating the change would need a rebuild. */
+    /**
+     * Adds an entry to the index if {@code growth} is 1, and removes it if that is -1. If this fails, as when no slot
+     * is free, the index is discarded. Returns whether the change can still be located without rebuilding a discarded
+     * index, which is so at the head and the tail.
+     */
     private boolean updateIndex(Link<K, V> link, int growth) {
         LinkIndex known = index;
         if (known == null || growth == 0 || (growth > 0 ? known.add(link) : known.remove(link))) {

@@ -257,6 +257,10 @@ final class LoggedHeap<E> extends SpliceSource {
         }
     }
 
+    /**
+     * Restores a slot, and the size from before it was written. Reports up to two splices: the slot that the heap gains
+     * or loses at its end, and the restored slot if it is within both sizes.
+     */
     private void undoSlot(int index, @Nullable Object element, int oldSize) {
         modCount++;
         array[index] = element;

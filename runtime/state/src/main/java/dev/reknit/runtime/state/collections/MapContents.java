@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * keeper if no scope is open. Until then, reading costs no more than in the JDK class.
  *
  * <p>Neither condition is ever reset. Any thread that may use the map may use this object.
+ *
+ * <p>A map calls {@link #noteEntry}, {@link #noteKey} or {@link #noteValue} for whatever it stores, which sets the
+ * flags for these conditions. The {@code trackReturned} methods test them on each read. A change within a scope is
+ * logged beforehand, which is not done here; one outside of scopes is passed to {@link #reportWrite} afterwards. A
+ * {@code log} parameter is null outside of scopes.
  */
 abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> {
 
@@ -34,15 +39,20 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     private @Nullable Class<?> lastPlainValueClass;
 
+    /** Whether a key whose hash code may change has been inserted. */
     private boolean unstable;
 
-    /** Whether the keys are unstable in replayable ("repeatable") calls only; see {@link KeyTypes}. */
+    /**
+     * Whether a record of immutable values that {@link #hasStableHash} rejects has been inserted. Such a key never
+     * moves, so it is normally logged by key. Replayable ("repeatable") calls still copy the whole collection, as
+     * earlier releases did, because a replay must produce the undo entries whose hash those releases stored.
+     */
     private boolean unstableIfReplayable;
 
     private boolean untrackedKeys;
     private boolean untrackedValues;
 
-    /** Whether returning a key or value needs any work. */
+    /** Whether any of the four flags above is set, so that a read of a plain map tests only one field. */
     private boolean tracksReturned;
 
     MapContents() {}
@@ -142,7 +152,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         }
     }
 
-    /** Returns whether a key with a mutable hash code has been inserted. */
+    /** Returns whether the running call must copy the whole map instead of logging single keys. */
     final boolean hasUnstableKeys() {
         return unstable || (unstableIfReplayable && UndoLog.repeatable() != null);
     }

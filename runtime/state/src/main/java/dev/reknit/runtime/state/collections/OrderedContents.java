@@ -13,6 +13,15 @@ import org.jspecify.annotations.Nullable;
  * keys and values that cannot log their own changes. Outside of scopes, it notifies the keeper instead. The collection
  * shares this object with its views, iterators and entries, which all call it before they change or return anything.
  *
+ * <p>A change uses this object in the following order. The {@code log} that it passes is null outside of scopes.
+ *
+ * <ol>
+ *   <li>{@link #noteKey} and {@link #noteValue} classify what is inserted. The flags that they set are never cleared.
+ *   <li>{@code saveBeforeChange} logs the key, or copies the collection. A scope makes that copy only once.
+ *   <li>The collection makes the change, and then calls {@link #reportWrite}.
+ *   <li>It passes the key or value that it returns through {@link #trackReturned}.
+ * </ol>
+ *
  * @param <K> keys, or elements of a set
  */
 abstract class OrderedContents<K> extends SpliceSource {
@@ -21,10 +30,17 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Whether a key's hash code or order may change, in which case the whole collection is copied. */
     private boolean unstable;
 
-    /** Whether the keys are unstable in replayable ("repeatable") calls only; see {@link KeyTypes}. */
+    /**
+     * Whether a key that is stable only by {@link #keepsItsPlace} has been inserted. Such a key never moves, so it is
+     * normally logged by key. Replayable ("repeatable") calls still copy the whole collection, as earlier releases did,
+     * because a replay must produce the undo entries whose hash those releases stored.
+     */
     private boolean unstableIfReplayable;
 
-    /** Whether the collection may hold an untracked key or value. */
+    /**
+     * Whether reads need tracking: a value is untracked, or one of the flags above is set. A caller may change an
+     * unstable key that it has read, so the collection must be copied before that.
+     */
     private boolean mayHoldUntracked;
 
     /** A one-entry cache: the last class of a key that was found to be stable. */

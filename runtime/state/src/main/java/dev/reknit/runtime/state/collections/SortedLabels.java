@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
  * Attaches an immutable value to a tracked sorted collection, without the memory of a weak map. The value is not state,
  * and is not rolled back.
  *
+ * <p>The only user is {@code WholeComparators} of the encoding. Its value lists the fields to which the collection was
+ * assigned, and serves to save the collection's comparator by name.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class SortedLabels {

@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
  * The undo entry for a range of a {@link CopyOnWriteArrayList} that was replaced by other elements. Other threads may
  * have changed the list since. Undoing therefore uses {@code replaceAll} and {@code removeIf}, which visit the elements
  * in order under the list's lock.
+ *
+ * <p>If the range has kept its length, its old elements are written back in place. Otherwise the inserted elements are
+ * removed, by identity, and the old ones are inserted at {@code start}. An inserted element that is no longer at its
+ * index is searched for from the end of the list.
  */
 final class Splice extends Change {
     private final CopyOnWriteArrayList<@Nullable Object> list;
@@ -38,7 +42,8 @@ final class Splice extends Change {
         if (!after.isEmpty() && !removeInPlace(notFound)) {
             notFound.removeIf(this::removeLastOccurrence); // Another thread may have shifted them.
         }
-        // An element that another thread has removed stays removed.
+        // An element that the change kept is in both "before" and "after". If it was not found, another thread has
+        // removed it, and it stays removed.
         List<@Nullable Object> toRestore = new ArrayList<>(before);
         for (Object each : notFound) {
             removeSame(toRestore, each);

@@ -22,6 +22,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the lock of the durable object. A change without that lock or without a known index invalidates the
  * recorder permanently, and the store then compares the collection instead.
  *
+ * <p>For example, a list [a, b, c] becomes [a, x, y, c] by {@code set(1, x)} and {@code add(2, y)}. The changes touch,
+ * so they form one splice: at index 1, one element was removed and two were added. A store uses a recorder in this
+ * order:
+ *
+ * <ol>
+ *   <li>It calls {@link #attach} before it reads the whole collection to save it.
+ *   <li>The collection calls {@code record} after each change, including those that a rollback makes.
+ *   <li>At the next save, the store checks {@link #isComplete}, and calls {@link #read} for each splice. It then checks
+ *       again, since another thread may have interfered, and calls {@link #clear}. Recording continues from there.
+ * </ol>
+ *
  * @hidden Internal; not part of the API.
  */
 public final class SpliceRecorder {
@@ -42,8 +53,12 @@ public final class SpliceRecorder {
     /** The changed ranges in ascending order. Their indexes refer to the current contents of the collection. */
     private int[] ranges = new int[2 * STRIDE];
 
+    /** The number of ints of {@link #ranges} that are in use. */
     private int usedLength;
+
+    /** The size that the collection must have if no change was missed. For a bit set, it counts 64-bit words. */
     private int size;
+
     private volatile boolean invalid;
 
     /**
@@ -210,6 +225,10 @@ public final class SpliceRecorder {
         }
     }
 
+    /**
+     * Records a completed change. Invalidates the recorder instead if the lock is not held, if the change does not fit
+     * the recorded size, or if there are too many ranges.
+     */
     void record(int index, int removed, int added) {
         if (!canRecord() || index < 0 || removed > size - index || usedLength == MAX_RANGES * STRIDE) {
             invalidate();
@@ -223,11 +242,14 @@ public final class SpliceRecorder {
 
     /** Merges the ranges that a change touches into one range, and shifts the ranges that follow. */
     private void merge(int index, int removed, int added) {
+        // Going backwards, shift the ranges that begin after the change. "behind" ends as the offset of the first one.
         int behind = usedLength;
         while (behind > 0 && ranges[behind - STRIDE + INDEX] > index + removed) {
             behind -= STRIDE;
             ranges[behind + INDEX] += added - removed;
         }
+        // Widen the span from..to over the ranges that overlap or adjoin the change. Its indexes are from before the
+        // change.
         int first = behind;
         int from = index;
         int to = index + removed;

@@ -11,6 +11,19 @@ import java.util.concurrent.ConcurrentHashMap;
  * it, so a map that is loaded from a store needs a table of the same length. A length of 0 means that the map has no
  * table yet; a negative length was requested, but is not yet allocated. Only the default load factor is modelled.
  *
+ * <p>A tracked map or set holds its length as an {@code int}, which passes through these steps:
+ *
+ * <ol>
+ *   <li>It starts as 0 or as {@code requested}, and follows the JDK's resizing through {@code afterPut} and
+ *       {@code afterPutAll}.
+ *   <li>When the collection is saved, {@link #expected(Object, int)} expresses the length as a number of entries.
+ *   <li>When it is loaded, {@link #capacity} turns that number into a constructor argument, and {@link #restore} grows
+ *       a collection that already exists.
+ * </ol>
+ *
+ * <p>For example, a map that grew to length 64 keeps that length when only two entries are left. Its expected size is
+ * 24, which gives the capacity 33, which {@code HashMap} rounds up to 64.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class TableLength {
@@ -89,6 +102,10 @@ public final class TableLength {
         return longer;
     }
 
+    /**
+     * Returns the length that {@code putAll} gives a map without a table: enough for the entries, and at least the
+     * requested one.
+     */
     private static int initialLength(int negatedRequest, int incoming, boolean smallestTable) {
         float least = smallestTable ? (float) Math.ceil(incoming / (double) LOAD) : incoming / LOAD + 1;
         return (int) least > -negatedRequest ? ceilingPowerOfTwo((int) least) : -negatedRequest;
@@ -134,6 +151,7 @@ public final class TableLength {
         if (expected == 0) {
             return;
         }
+        // This is one entry more than a table of half the wanted length can hold.
         int entriesToForceLength = maxEntries(ceilingPowerOfTwo(capacity(expected)) / 2) + 1;
         if (collection instanceof TrackedHashMap<?, ?> map && map.table().tableLength() != UNKNOWN) {
             map.growFor(entriesToForceLength);

@@ -318,7 +318,12 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private final class Cursor implements Iterator<E> {
         private final Iterator<E> under;
         private final int step;
+
+        /**
+         * The index, counted from the head, of the next element; valid while {@code expected} equals {@code changes}.
+         */
         private int index;
+
         private @Nullable E last;
         private int expected = changes;
 
@@ -346,8 +351,9 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
             E removed = last;
             last = null;
             UndoLog log;
+            // The element is unknown after forEachRemaining, and its index after a change that bypassed this iterator.
+            // The JDK's iterator may still remove it, so all elements are logged then.
             if (removed == null || expected != changes) {
-                // The index is stale, and this iterator cannot recover it.
                 log = saveAll();
             } else {
                 log = saveRemoval(index - step, removed);

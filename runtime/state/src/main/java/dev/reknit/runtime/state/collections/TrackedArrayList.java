@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * that element; a change of a range logs the range's old elements, which costs no more than the change itself. The
  * superclass's iterators change the list only through its public methods, so they need no logging of their own.
  *
+ * <p>Each mutator logs the old contents if a scope is open, lets the superclass make the change, and calls
+ * {@code reportWrite}. With an index, that report lets a store save only the changed range; without one, the store
+ * compares the whole list. The {@code log} that connects these steps is null outside of scopes.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedArrayList<E extends @Nullable Object> extends ArrayList<E>
@@ -404,7 +408,10 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return new ArrayList<>(this);
     }
 
-    /** Restores the elements of a range, which may have become longer or shorter since. */
+    /**
+     * Undoes a change of the range that begins at {@code from} and held the elements {@code before}. All later changes
+     * are already undone, so the range has grown or shrunk by as much as the list has.
+     */
     void restoreEntry(int from, @Nullable Object[] before, int size) {
         int now = before.length + size() - size; // The range's current length; "size" is the list's old size.
         if (now != before.length) {

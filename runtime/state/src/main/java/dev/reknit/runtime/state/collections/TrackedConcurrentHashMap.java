@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * rolled back if the view was requested within the scope. That also restores entries that other threads have removed
  * since; see {@link KeySetUndo}.
  *
+ * <p>Outside of scopes, a mutator changes the map without logging, and {@code entries.reportWrite} then notifies the
+ * keeper. The inherited helper {@code entries} also notes whether an inserted key or value is untracked, such as a
+ * date, and then copies or reports it before it is returned.
+ *
  * @param <K> the type of keys
  * @param <V> the type of values
  * @hidden Linkage for woven code; not part of the API.
@@ -39,7 +43,9 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     private transient long keysAsked;
 
     /**
-     * The size that {@link KeyCount} expects; null until the key set of a durable map is handed out outside of scopes.
+     * The size that the map would have if only its own methods had changed it. The key set bypasses them, so a
+     * different real size shows {@link KeyCount} that the map must be saved. Null until the key set of a durable map is
+     * handed out outside of scopes.
      */
     transient volatile @Nullable AtomicLong expectedSize;
 
@@ -287,6 +293,10 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         return next;
     }
 
+    /**
+     * Logs and counts a change from {@code now} to {@code next}, where null means absent. Called inside a remapping
+     * function, while the key is locked.
+     */
     private void changing(Object key, @Nullable V now, @Nullable V next, UndoLog log) {
         ConcurrentUndo.saveBeforeChange(this, next == null ? stored(key) : key, now, next, log);
         count(now, next);

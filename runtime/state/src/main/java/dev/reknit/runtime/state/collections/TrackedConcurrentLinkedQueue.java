@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A rollback undoes only this thread's changes: an offered element is removed, unless another thread has polled it;
  * a polled element returns to the front; an element that was removed from the middle returns to the same index.
  *
+ * <p>Within a scope, a mutator first logs an {@link Offered} or {@link Taken} entry, which {@code nodes} marks as done
+ * once the change has succeeded. Bulk removals then go element by element, so that each has its index. Outside of
+ * scopes, nothing is logged, and the keeper is notified after the change.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue<E>

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * superclass's lock or from the result of its method. Undoing it preserves the changes that other threads have made
  * meanwhile.
  *
+ * <p>Within a scope, a mutator first logs an entry that may still be incomplete, because the superclass's lock is
+ * inaccessible and an element that is read in advance may be stale. It then calls the superclass, fills in the entry,
+ * and sets its flag {@code done}, without which a rollback skips it. Outside of scopes, it notifies the keeper instead.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> extends CopyOnWriteArrayList<E>

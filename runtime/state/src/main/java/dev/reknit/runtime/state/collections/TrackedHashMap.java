@@ -22,6 +22,18 @@ import org.jspecify.annotations.Nullable;
  * rollback restores that same object. After a rollback, the keys of one bin may iterate in a different order. See
  * {@link MapLog} for details.
  *
+ * <p>The mutators follow the steps of {@link #put}, through the helper {@code entries}:
+ *
+ * <ol>
+ *   <li>The {@code note} methods classify the new key and value. If a key's hash code may change, scopes copy the whole
+ *       map from then on. An untracked value, such as a date, is copied whenever a scope first gets it from
+ *       {@code trackReturned}.
+ *   <li>Within a scope, {@code saveValue} logs the old mapping, or {@code saveEntry} if the key may be removed.
+ *   <li>The superclass makes the change.
+ *   <li>The {@code report} methods notify the keeper if no scope is open. {@code reportAdded} also follows the length
+ *       of the hash table, which a store needs to reproduce the iteration order.
+ * </ol>
+ *
  * @param <K> the type of keys
  * @param <V> the type of values
  * @hidden Linkage for woven code; not part of the API.
@@ -109,6 +121,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (size() > before) {
             entries.noteInsertion(size());
         }
+        // A resize moves all entries, so a concurrent checkpoint may have missed any of them.
         if (entries.mayHaveGrown(before, size())) {
             entries.reportBulkWrite(log);
         }

@@ -37,6 +37,10 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         }
     }
 
+    /**
+     * The entries. Its mutators log or report each change, and its {@code trackReturned} copies or reports a returned
+     * object that cannot log its own changes.
+     */
     final transient LinkedHashTable<K, V> chain;
 
     /** Whether the map is in access order rather than insertion order. */
@@ -125,6 +129,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         return chain.trackReturned(link.value);
     }
 
+    /** Moves an entry to the end if the map is in access order. Even a read is then a change that is rolled back. */
     private void touched(Link<K, V> link) {
         if (byAccess) {
             chain.move(link, /* successor= */ null);
