@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
  * The write barriers for arrays. Woven code calls them before it writes to an array, or passes one to unwoven code. An
  * array or index for which the write itself will throw is ignored.
  *
+ * <p>A barrier asks {@link ArrayMarks} how much to save, and appends one of two kinds of entry to the undo log.
+ * {@code ELEMENT} holds the old value of one element. {@code WHOLE} holds a copy of the array, after which the scope
+ * logs no further writes to it. The {@code report} methods serve the replay hash instead: after a replayable call, they
+ * read the new values of the elements that these entries cover.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class ArrayLog {
@@ -65,6 +70,8 @@ public final class ArrayLog {
         if (!log.arrays().isSaved(array, log.scopeEpoch())) {
             save(array, 0, log, log.arrays().all(array, log.scopeEpoch()));
         }
+        // Unwoven code may also change the objects in the array. expose() is true only the first time, which also ends
+        // the recursion for an array that contains itself.
         if (array instanceof @Nullable Object[] references && log.arrays().expose(array, log.scopeEpoch())) {
             copyReferenced(references, log);
         }

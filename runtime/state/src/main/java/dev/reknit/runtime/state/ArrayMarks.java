@@ -11,6 +11,14 @@ import org.jspecify.annotations.Nullable;
  * entries take as much memory as a copy; then the array is copied. So the cost is proportional to the writes, and at
  * most a few times that of a copy. A scope is identified by its <i>epoch</i>, which is higher for inner scopes. This
  * class is unrelated to the mark of a part.
+ *
+ * <p>For example, an {@code int[1000]} has 4,000 bytes, and so a budget of 125 entries. For the first 125 writes,
+ * {@link #beforeElementWrite} answers {@code ELEMENT}. For the next it answers {@code WHOLE}; the caller logs a copy,
+ * and confirms that by {@link #copied}. Later writes in that scope save nothing.
+ *
+ * <p>A nested scope must be able to roll back alone, so it counts from zero. An array therefore has a chain of usages,
+ * the innermost first. When a nested scope succeeds, {@code handOver} runs for each of its array entries, and then
+ * {@link #copyOverBudget} once. The usages of a failed scope are discarded when the array is next written.
  */
 final class ArrayMarks {
     /** An array of up to this many elements is copied at once, which is cheaper than counting. */
@@ -166,6 +174,8 @@ final class ArrayMarks {
      */
     boolean handOver(Object array, long toEpoch) {
         Usage usage = usages.get(array);
+        // Higher epochs are left over from scopes that have ended. The first entry of an array transfers its usage, and
+        // the further entries find it transferred.
         while (usage != null && usage.epoch > log.scopeEpoch()) {
             usage = usage.outer;
         }
@@ -176,6 +186,7 @@ final class ArrayMarks {
                 overBudget.add(array);
             }
         }
+        // A copy from a lower epoch was made before the ending scope opened, so it makes that scope's entry redundant.
         return usage != null && usage.epoch == toEpoch && usage.copiedIn < log.scopeEpoch();
     }
 

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Traverses and copies everything that is reachable from a set of roots. The traversal is breadth-first, so that an
  * error message shows a shortest path and a long list does not overflow the stack. An object that cannot be copied
  * either fails the capture, or is recorded with its path while the rest is copied.
+ *
+ * <p>An instance is used once. The caller adds the roots, and calls {@link #finish}. That saves each queued object with
+ * the codecs of its class, which pass its references back to {@link #field}, {@link #element} and {@link #entry} to be
+ * queued in turn.
  */
 final class Capture implements Codec.References {
     private final CaptureLayouts layouts;

@@ -88,6 +88,11 @@ final class CaptureLayouts {
         }
     }
 
+    /**
+     * Collects the codecs for each class of the hierarchy, from the type up to its first JDK superclass, whose layout
+     * is added last. Fields that woven code logs need no copy, unless an unwoven subclass could write them without a
+     * barrier.
+     */
     private CaptureLayout parts(Class<?> type) {
         List<Codec<?, ?>> parts = new ArrayList<>();
         Class<?> each = type;

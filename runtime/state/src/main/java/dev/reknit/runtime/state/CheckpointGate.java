@@ -43,6 +43,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Where the annotation cannot be read, an error is logged once and the method runs unguarded.
  * Safe for use by several threads.
  *
+ * <p>The first call reads the annotations into a {@link CheckpointPlan}. An ordinary call then joins the thread's
+ * database transaction if its object takes part in those, reserves its pooled connections, locks the receiver, and
+ * opens the scope. Connections come first, because their holders may be waiting for the lock. An atomic call uses the
+ * {@code open} method with {@link HeldLocks}, and its transaction takes the locks instead.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class CheckpointGate {

@@ -9,6 +9,19 @@ import org.jspecify.annotations.Nullable;
  * the object's {@link InstanceLock}. It is notified when calls begin, commit and roll back, and answers questions about
  * the object's state. The package description defines the {@linkplain dev.reknit.runtime.state terms}.
  *
+ * <p>An outermost call on the object, outside a transaction, notifies the listener in this order:
+ *
+ * <ol>
+ *   <li>{@link #entering}, before it takes the lock.
+ *   <li>{@link #changedSoFar} and {@link #committedWithin}, around nested journaled calls.
+ *   <li>{@link #committed}, unless it was rolled back, is read-only, or has logged nothing.
+ *   <li>{@link #leaving}, before it releases the lock.
+ *   <li>If it has committed within a call on another object: {@link #takenBack} if that call is rolled back, and
+ *       {@link #settled} in either case.
+ * </ol>
+ *
+ * <p>A transaction collects its changes itself, so its calls do not invoke {@link #committed}.
+ *
  * @hidden Internal; not part of the API.
  */
 public interface CommitListener {

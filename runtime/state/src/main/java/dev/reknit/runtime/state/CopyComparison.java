@@ -28,6 +28,13 @@ import org.jspecify.annotations.Nullable;
  * fields, if recovery does not replace them; recovery itself verifies those. The second is the caches of library
  * objects, meaning transient fields that are null in one copy, and all internals of objects that have the same hash and
  * text. Application objects within those caches are still compared.
+ *
+ * <p>There are three uses. After a rollback, both copies are of the same objects ({@code inPlace}), so identities must
+ * match too. {@link #ofRestart} compares a live state with a decoded one, which must share objects in the same way and
+ * lose no transient field. The third compares the contents of two live objects, or of one at two times.
+ *
+ * <p>Each pair in the queue is a {@link Place}. Its flags pass down the path, and {@code Place.differs} uses them to
+ * ignore the expected differences. Throughout, a result of null means that the walk continues.
  */
 final class CopyComparison {
 
@@ -181,9 +188,11 @@ final class CopyComparison {
         return found;
     }
 
+    /** Compares the two nodes of a place, and queues the pairs of their fields and elements. */
     private @Nullable Difference compare(Place place) {
         Node actual = place.actual;
         Node expected = place.expected;
+        // A lock or service has only its identity, which can be compared only in place.
         if (actual.form == Form.OPAQUE && !inPlace) {
             return null;
         }
@@ -204,6 +213,7 @@ final class CopyComparison {
         if (lost != null) {
             return new Difference(place.path() + '.' + lost.getName(), "set", "unset", lost, null);
         }
+        // The layout of a library's internal array may differ, but it must hold the same application objects.
         if (place.internal && isArray(actual)) {
             return compare(place.applicationElements());
         }
@@ -365,6 +375,7 @@ final class CopyComparison {
         return collection.actual.form == Form.MAP ? element.fields.get(0).node() : element;
     }
 
+    /** Removes the first candidate that equals an element in a trial comparison. Returns whether there was one. */
     private boolean takeMatch(Place place, int index, List<Node> candidates) {
         for (ListIterator<Node> all = candidates.listIterator(); all.hasNext(); ) {
             Place trial = element(place, index, all.next()).asGuess();

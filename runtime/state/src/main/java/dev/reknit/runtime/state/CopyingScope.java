@@ -12,6 +12,14 @@ import org.jspecify.annotations.Nullable;
  * The part of a {@link LogScope} that copies the objects that cannot log their changes. They are copied into the log
  * when the scope opens, if the receiver refers to them directly, or else on first access. It is a superclass, so that a
  * scope remains one object.
+ *
+ * <p>Each copy becomes a snapshot entry in the undo log, and {@code copied} prevents a second copy in the same scope. A
+ * nested scope makes its own copies, since it must restore the contents at its own start. When it succeeds, its set is
+ * merged into that of the enclosing scope by {@link #addCopied}; after a rollback, {@link #handOverRestored} also logs
+ * the snapshots again.
+ *
+ * <p>An object that cannot be copied rejects the call only while the outermost scope is opening, when nothing has
+ * changed yet. Later it is only recorded, and a rollback reports it as not restored.
  */
 abstract class CopyingScope extends Scope {
     final UndoLog log;
@@ -54,6 +62,7 @@ abstract class CopyingScope extends Scope {
         }
         for (int i = 0; arguments != null && i < arguments.length; i++) {
             Object argument = arguments[i];
+            // Even if arguments are not rolled back, one that an enclosing scope has copied counts as state.
             if (argument != null
                     && (plan.arguments() ? CopyRules.isCopied(argument) : isCopiedByAnyEnclosing(argument))) {
                 Capture capture = newCapture(plan);
@@ -119,7 +128,10 @@ abstract class CopyingScope extends Scope {
         return isPart;
     }
 
-    /** Copies an accessed object and its contents, except for the iterators that a running call is using. */
+    /**
+     * Copies an accessed object and its contents, once per scope. While the scope opens, it skips the library objects
+     * that barriers will copy on use. Afterwards it skips iterators, which the running call is using.
+     */
     void copy(Object object) {
         Set<Object> known = copied;
         if (known != null && known.contains(object)) {

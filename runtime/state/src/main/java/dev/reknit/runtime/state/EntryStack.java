@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * list.superRemove(index);
  * }</pre>
  *
+ * <p>The entries lie one after another in two arrays. The example adds {@code list, element, REMOVED} to
+ * {@code references}, and {@code index, start} to {@code numbers}. The start says where the entry begins in both
+ * arrays, and so where the previous one ends, which lets readers walk backwards. A <i>position</i> in the log is an
+ * index into {@code references}.
+ *
  * <p>Belongs to one thread. The memory is kept for the next call, up to {@value #MAX_RETAINED} references and as many
  * numbers.
  */

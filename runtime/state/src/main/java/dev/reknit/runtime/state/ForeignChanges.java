@@ -35,7 +35,11 @@ final class ForeignChanges {
         });
     }
 
-    /** Returns the notifications to run after the log has been rolled back to a position. */
+    /**
+     * Returns the notifications to run after the log has been rolled back to a position. They are collected first,
+     * because the rollback removes the entries. The other object is not locked, so its checkpoint may save the values
+     * of the failed call until then, and watch the parts again. The watched flag is therefore tested only afterwards.
+     */
     static List<Runnable> prepareRollback(UndoLog log, int from) {
         List<Runnable> reports = new ArrayList<>();
         Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));

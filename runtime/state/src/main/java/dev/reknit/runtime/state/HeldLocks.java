@@ -29,6 +29,19 @@ import org.jspecify.annotations.Nullable;
  * those objects. Other objects are locked on first use. A <i>shared</i> object is one that several processes use; its
  * {@link Residence} locks it against the others.
  *
+ * <p>The subclass commits, and this class manages the locks:
+ *
+ * <ol>
+ *   <li>Each atomic call locks its receiver and arguments by {@link #enter}.
+ *   <li>A nested checkpointed call locks its receiver itself. At its end it passes the lock to {@link #keep} instead of
+ *       releasing it. Either way, a lock is in {@code locks} once, and one hold of it remains for the transaction.
+ *   <li>The outermost scope calls {@link #commit} or rolls back, and the undo log then calls {@link #release}.
+ * </ol>
+ *
+ * <p>{@code locks} grows at its end, so a savepoint remembers {@link #lockCount} to identify the later locks. In this
+ * class, {@code heldBefore} is the thread's hold count before a call took the lock; 0 means that the lock is new to the
+ * transaction.
+ *
  * <p>Not thread-safe.
  *
  * @hidden Internal; not part of the API.
@@ -222,6 +235,7 @@ public abstract class HeldLocks {
         if (objects.size() > 1) {
             objects.sort((one, other) -> InstanceLock.compare(InstanceLock.of(one), InstanceLock.of(other)));
         }
+        // Consecutive shared objects are reserved together. "reserved" is the index at which the next group begins.
         for (int i = 0, reserved = 0; i < objects.size(); i++) {
             if (i == reserved) {
                 reserved += reserve(objects, i);

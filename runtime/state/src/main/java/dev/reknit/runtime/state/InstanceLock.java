@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The lock also carries what calls need to know about the object: the {@link CommitListener} of a durable object,
  * the reason why it rejects changes, and its {@link Residence}, which extends the lock to other processes.
  *
+ * <p>A call notes its thread's hold count, and acquires the lock by {@link #enter} or {@link #enterToRead}. At its end,
+ * its scope notifies the listener through {@link #returned}, {@link #committed} and {@link #leaving}, as far as they
+ * apply. {@link #leave} then returns to the noted count. Work that is not a call uses {@link #await()} and
+ * {@code unlock}.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class InstanceLock extends ReentrantLock {

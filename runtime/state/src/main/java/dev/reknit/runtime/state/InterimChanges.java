@@ -14,6 +14,11 @@ import java.util.Set;
  * replayable call, or before an ending scope drops it. An object that changes again after a replayable call must be
  * reported again, although the scope has already saved it. Fields get another entry, because the
  * {@linkplain UndoLog#renewEpoch log forgets} which objects it has saved; arrays and copied objects are recorded here.
+ *
+ * <p>For example, a checkpointed method sets a price, calls the journaled {@code sell()}, changes the price, and sells
+ * again. A replay of each sale needs the price of its time. So each sale is preceded by {@link #beforeRepeatable},
+ * which reports the price. When the sale's scope ends, it calls {@link #beforeHandOver} and then {@link #ended}, which
+ * moves {@code reportedUpTo} past the sale's own entries. Journaled calls that log effects take the same steps.
  */
 final class InterimChanges {
     private static final int INACTIVE = -1;
@@ -65,7 +70,12 @@ final class InterimChanges {
         return all;
     }
 
-    /** Called before a nested scope transfers its entries to the enclosing scope. */
+    /**
+     * Called before a nested scope transfers its entries to the enclosing scope, which may drop some. If the scope is
+     * not journaled, or unreported entries precede it, all new entries are reported as changes so far. Otherwise the
+     * new entries are those of a journaled call. They are reported here only if no redo record has them, and the call
+     * is nested in another on its object; an outermost call notifies the listener itself.
+     */
     void beforeHandOver(LogScope scope) {
         if (!scope.isRepeatable() || reportedUpTo < scope.start()) {
             report();

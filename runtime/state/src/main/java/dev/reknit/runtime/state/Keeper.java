@@ -35,6 +35,17 @@ import org.jspecify.annotations.Nullable;
  * unreported. Code that reads objects just after it has begun to watch them therefore reads them once more, later. Any
  * write after that is reported: the mark is volatile, so the compiler cannot hoist the test out of a loop.
  *
+ * <p>The instance methods serve the code that saves the state, and most static ones serve the barriers:
+ *
+ * <ol>
+ *   <li>When an object is saved or loaded, {@link #takeOver} writes its number into its mark, and watches it.
+ *   <li>A barrier calls {@link #written(Marked)}, which ends the watch and calls {@link #told(Marked)} of the owner, or
+ *       {@link #sharedWritten} of all keepers of a shared object. {@link #keep} renews the watch.
+ *   <li>When the state is given up, {@link #noteInFinalState} flags its remaining parts, and {@link #endFinalState}
+ *       declares that search complete. Once the keeper is {@linkplain #retire retired} or garbage collected, a write to
+ *       such a part causes a warning, because nothing will save it.
+ * </ol>
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public abstract class Keeper {
@@ -134,6 +145,7 @@ public abstract class Keeper {
         }
     }
 
+    /** Returns the number in a claim; 0 if the claim has none, or this keeper cannot have issued it. */
     private long numberIn(long claim) {
         long number = (claim & NUMBER_MASK) ^ salt;
         return keeperId(claim) == id && number != salt && number <= highest ? number : 0;
@@ -176,6 +188,7 @@ public abstract class Keeper {
             long former = bound(object, mark);
             boolean isShared = (mark & SHARED) != 0;
             Keeper owner = otherOwner(former);
+            // The other keeper stays the owner. This one may only renew the watch, if it is a sharer with this number.
             if (owner != null && !(takesOver && owner.allowsTakeover())) {
                 boolean isSharer = isShared && Sharers.claim(object, id) == claim;
                 if (isSharer) {
@@ -187,6 +200,7 @@ public abstract class Keeper {
                 Sharers.add(object, owner.id, former);
                 isShared = true;
             }
+            // The new owner is no longer a sharer. remove() returns whether other sharers remain.
             isShared = isShared && Sharers.remove(object, id);
             object.reknit$mark(WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | bound(object, claim));
             return true;

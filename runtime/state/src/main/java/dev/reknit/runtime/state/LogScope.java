@@ -15,12 +15,27 @@ import org.jspecify.annotations.Nullable;
  * since it began. {@link CheckpointGate} takes the locks and opens it. If the call fails, the entries are rolled back.
  * If it succeeds, they are reported to the object's {@link CommitListener}, and pass to the enclosing scope. Every
  * outcome finishes in {@link #end}. A thread has one instance per nesting depth, and reuses it.
+ *
+ * <p>{@link #begin} resets the instance, and {@link #opened} makes the first copies. After the body, one of these
+ * methods ends the scope:
+ *
+ * <ul>
+ *   <li>{@code succeeded} without a transaction as its argument, for an ordinary call or a released savepoint.
+ *   <li>{@link #commit(Object, RedoListener)}, for a call that logs effects, and the two public methods that take
+ *       {@link HeldLocks}, for the outermost scope of a transaction. They commit first, and roll back if that fails.
+ *   <li>{@link #failed}, which rolls back only for the exceptions that the method's plan selects.
+ *   <li>{@link #rollBack()}, for a trial or a savepoint.
+ * </ul>
+ *
+ * <p>Every rollback, also that for a rejected result, goes through {@link #undo}. That sets {@code undone}, so
+ * {@link #end} reports no commit. A {@code depth} of 0 means the thread's outermost scope.
  */
 final class LogScope extends CopyingScope {
     /** Redundant entries are dropped if that takes a scan of at most this many references per dropped reference. */
     private static final int MAX_SCAN_RATIO = 4;
 
     private @Nullable Object self;
+    /** The receiver's lock. It is null for an atomic call and a savepoint, whose transaction holds the locks. */
     private @Nullable InstanceLock lock;
 
     /** How many times this thread held the lock before the call. Set by the gate that has taken the lock. */
@@ -474,6 +489,11 @@ final class LogScope extends CopyingScope {
         return touches().toRestore(startPosition);
     }
 
+    /**
+     * Rolls back, and returns the number of restored objects and changes. Undoing removes the entries, so the tasks
+     * that depend on them are prepared first: the new commits of objects whose nested calls are already in the journal,
+     * and the notifications of other objects' keepers. They run once the state is restored.
+     */
     private int undo(List<RestoreFailure> failures, boolean handsOver) {
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> known = copied;
@@ -528,6 +548,7 @@ final class LogScope extends CopyingScope {
     /** Reports committed changes, passes entries and copies to the enclosing scope, and releases the lock. */
     private void end() {
         InstanceLock held = lock;
+        // After a nested journaled call, entries must be reported before handOver() can drop them.
         boolean isInterim = depth > 0 && log.interim().isBetweenRepeatables();
         if (isInterim && !undone) {
             log.interim().beforeHandOver(this);
@@ -537,6 +558,7 @@ final class LogScope extends CopyingScope {
             if (!isReadOnly) {
                 held.committed(self, log, depth, startPosition);
             }
+            // No listener has received the entries, but they may include writes to parts of other durable objects.
             if (depth == 0 && (isReadOnly || held.listener() == null)) {
                 Keeper.committed(log, 0);
             }
@@ -545,6 +567,7 @@ final class LogScope extends CopyingScope {
         if (unit != null && held != null && !undone && changedObjectThatJoinsTransactions()) {
             unit.joinedCallChanged();
         }
+        // Only the outermost call on an object releases its lock, and only outside a transaction.
         if (held != null && heldBefore == 0 && held.listener() != null && unit == null) {
             CheckpointPlan called = Objects.requireNonNull(plan);
             held.leaving(undone ? Answer.SAFE : called.answer(), called.site());

@@ -12,6 +12,17 @@ import org.jspecify.annotations.Nullable;
  * range in each of two arrays. Its last reference is its {@link Undo}. Its last {@code long} is its start: the index of
  * its first reference in the high half, and of its first {@code long} in the low half. {@code log.mark()} is the end of
  * the newest entry.
+ *
+ * <p>Each scan walks backwards: the start of one entry is the end of the previous one. The private methods receive only
+ * an entry's values, from {@code first} up to but excluding {@code end}, without its {@code Undo} and its start. The
+ * values that this class reads directly are:
+ *
+ * <ul>
+ *   <li>{@code FIELDS}: the old references, and then the object.
+ *   <li>{@code ELEMENT}: the old reference and the array; the last {@code long} is the index.
+ *   <li>{@code WHOLE}: the copy and the array.
+ *   <li>{@code SNAPSHOT}: the snapshot.
+ * </ul>
  */
 final class LoggedEntries {
     private final EntryStack log;

@@ -120,6 +120,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         if (family == null) {
             return IGNORED;
         }
+        // The reach JDK identifies the codecs for unlisted collections, maps and entries, which count as views.
         if (family == JdkCodecs.OPTIONAL || family.reach() == TypeRules.Reach.JDK) {
             return container(family);
         }

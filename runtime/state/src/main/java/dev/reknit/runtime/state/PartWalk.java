@@ -104,6 +104,11 @@ final class PartWalk implements Codec.References {
         return !inPart && StateParts.membership(states, object) != Membership.PART && Keeper.of(marked) != null;
     }
 
+    /**
+     * Reports an object if it may be a part, and queues the objects behind it. Containers and holders, such as tracked
+     * lists and records, need no copy themselves. An unwoven object that is not known to be a part counts as a service,
+     * and is never reported.
+     */
     private void visit(Object object, boolean isStart) {
         PartLayout layout = PartLayout.of(object);
         switch (layout.role()) {
@@ -118,6 +123,8 @@ final class PartWalk implements Codec.References {
                 if (!isService && membership != Membership.OUTSIDE) {
                     visitor.visit(object, layout, inPart);
                 }
+                // A wrapper, such as a synchronized list, writes to the object behind it, which may be a part even if
+                // the wrapper is not. Other objects outside the state are entered only at the depth ALL.
                 if (layout.role() == PartLayout.Role.WRAPPER && (!inPart || object instanceof KeySetView)) {
                     states.get(0).wrappedBy(object).forEach(this::add);
                 } else if (inPart || (depth == Depth.ALL && (isStart || !isService))) {

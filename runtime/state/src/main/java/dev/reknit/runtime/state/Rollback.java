@@ -10,6 +10,12 @@ import java.util.Set;
 /**
  * Restores the snapshots and {@linkplain Touch touches} of a rollback, repairs hash tables and trees afterwards, and
  * collects the count of restored objects and the failures. Each undo log reuses one instance.
+ *
+ * <p>The log calls {@link #begin}, and then undoes its entries, the newest first. A snapshot entry calls
+ * {@link #restore(GraphSnapshot)}, and between the entries the log restores the touches of that position. In this
+ * order, a table may be refilled while its keys still have the values of the failed call. So {@link #rehashIfNeeded}
+ * follows the last entry, and retries the {@code damaged} snapshots, those that had failures. After {@link #end}, the
+ * scope calls {@link #runLogAgainTasks}.
  */
 final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */

@@ -18,6 +18,20 @@ import org.jspecify.annotations.Nullable;
  * <p>To <i>report</i> a touch is to append an entry for its object to the undo log, where the commit finds it. A touch
  * is <i>certain</i> if its object is known to be a part. It is <i>stale</i> if it was made without the owner's lock,
  * and another call may have changed the object since.
+ *
+ * <p>The methods are called in this order:
+ *
+ * <ol>
+ *   <li>While the body runs: {@link #add} or {@link #addUnlocked} for each touched object, and {@link #reportRecent}
+ *       before a nested journaled call, whose record must follow the changes so far.
+ *   <li>For a commit: {@link #report}, and outside a transaction {@link #retainReported}.
+ *   <li>For a rollback: {@link #report} and {@link #toRestore} before it, and in a nested scope {@link #rolledBack}
+ *       after it.
+ *   <li>At the end of a nested scope: {@link #adopt} of the enclosing scope.
+ * </ol>
+ *
+ * <p>A touch has two copies. A rollback restores {@code before}, the first one. {@code recent} dates from the first use
+ * after the last nested journaled call, and is null until that use.
  */
 final class ScopeTouches {
     private final UndoLog log;
@@ -161,7 +175,10 @@ final class ScopeTouches {
         return object instanceof Collection || object instanceof Map || object instanceof BitSet;
     }
 
-    /** Reports all changes. */
+    /**
+     * Reports each object that differs from its first copy. One that was reported earlier is reported again even if it
+     * matches, because its intermediate contents may have been saved.
+     */
     void report() {
         for (Touch each : all) {
             each.restoreIdentity();
@@ -170,6 +187,7 @@ final class ScopeTouches {
                 if (use == null) {
                     StateParts.usedUnderLock(each.object);
                 } else if (!each.reported) {
+                    // The owner is not locked, so it is asked to compare the part itself after this call.
                     log.afterwards(() -> use.owner().watch(each.object));
                 }
                 TouchUndo.append(each, log);

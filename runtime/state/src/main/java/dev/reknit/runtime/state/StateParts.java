@@ -167,6 +167,10 @@ public abstract class StateParts {
         return unlockedUsers;
     }
 
+    /**
+     * Returns what is known about an object without a new search. If the answer {@code OUTSIDE} rests on an earlier
+     * search, that is noted for {@link #takeAssumedOutside}.
+     */
     final Membership membership(Object object) {
         if (isKnown(object)) {
             return Membership.PART;

@@ -12,6 +12,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The copy of one object, made before a call passes it to code that does not log its writes, such as a library or
  * reflection. A commit compares the object with the copy, and a rollback restores it; see {@link Touches}.
+ *
+ * <p>{@link ScopeTouches} drives the fields through this life cycle:
+ *
+ * <ol>
+ *   <li>The first touch copies the contents into {@code before}, and {@code recent} refers to the same copy.
+ *   <li>Before a nested journaled call, the journal needs the changes so far. The object is compared with
+ *       {@code recent}, which is then cleared. The next touch fills it with a new copy, while {@code before} stays.
+ *   <li>A commit or rollback compares the object with {@code before}. A difference, here or in step 2, appends an entry
+ *       to the undo log, where a commit finds the object, and sets {@code reported}.
+ *   <li>A rollback writes {@code before} back once it has undone the log down to {@code position}. It does so only if
+ *       the touch is {@code certain} and not {@linkplain #isStale stale}, so caches and other calls keep their changes.
+ *   <li>When a nested scope ends, the enclosing scope may adopt the touch. If it was restored, it starts again with a
+ *       new copy, and is no longer {@code reported}.
+ * </ol>
  */
 final class Touch {
     /** Copying this many primitives takes as long as copying one reference. */
@@ -22,7 +36,7 @@ final class Touch {
     /** The position of the end of the undo log when the copy was made. */
     int position;
 
-    /** Whether the object is known to be a part of the state. */
+    /** Whether the object is known to be a part. If not, a later search of the state may show that it is one. */
     boolean certain;
 
     /**

@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Cost.</b> The cost of a touch is proportional to the size of the reachable objects. An object that is passed
  * again is walked again, since it may refer to other parts by then. Once the walks of a scope have cost as much as
  * walking the whole state, the whole state is copied, and later walks stop immediately.
+ *
+ * <p><b>Steps.</b> {@link #touch} returns early for an object that is already copied or cannot lead to a part.
+ * Otherwise {@link #walk} copies the reachable parts of the durable objects that this thread has locked. An object
+ * whose membership is unknown is copied too, as an <i>uncertain</i> touch; {@link #resolve} decides before a rollback
+ * whether to restore it. Parts of unlocked objects go through {@link #touchUnlocked}. Writes that no walk can foresee,
+ * such as those of another thread, need {@link #compareAllAtCommit}.
  */
 final class Touches {
     /** A touch that visits this many references is reported as expensive. */
@@ -157,6 +163,8 @@ final class Touches {
      *     parts
      */
     void touchUnlocked(@Nullable Object object, boolean unwraps) {
+        // Only an untracked object that is no known part of a locked state is looked up. The thread must be in a call
+        // on a durable object or in a transaction, and not in a command.
         if (!PartOwners.isUsed()
                 || object == null
                 || !Wrappers.mayHoldUntracked(object)
@@ -280,6 +288,11 @@ final class Touches {
         return true;
     }
 
+    /**
+     * Copies the parts that an object leads to. The whole state is copied too if the walk meets a view that hides its
+     * source, or if the earlier walks of this scope have together cost more than that. Once a walk has seen the whole
+     * state, its objects are <i>covered</i>, and later walks do not enter them.
+     */
     private void walk(LogScope scope, Object object, Depth depth) {
         ScopeTouches touches = scope.touches();
         Set<Object> covered = touches.covered(lockedStates.size());
@@ -364,6 +377,9 @@ final class Touches {
         }
     }
 
+    /**
+     * Returns whether this thread is within a call that is logged as a command. Calls that log effects do not count.
+     */
     boolean isInJournaledCall() {
         return log.isInRepeatable()
                 || (log.depth() > 1 && findLockedStates() && lockedStates.get(0).isInJournaledCall());

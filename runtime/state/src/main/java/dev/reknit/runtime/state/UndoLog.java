@@ -45,6 +45,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link Touches} finds the changes that code without write barriers makes to durable objects.
  *
+ * <p>The log is <i>paused</i> while the runtime copies or restores state: {@code slot.active} is null, so barriers find
+ * no log, and {@code busy} is set, so calls open no scope. After the outermost scope, {@link #close} empties the log,
+ * and {@link #ended} releases a transaction's locks, commits to shared stores, and runs the deferred tasks.
+ *
  * <p>Not thread-safe: each thread has its own log.
  *
  * @hidden Linkage for woven code; not part of the API.
@@ -359,6 +363,7 @@ public final class UndoLog extends EntryStack {
         put(stamp);
         int before = mark();
         end(FieldsUndo.FIELDS);
+        // If an enclosing scope has saved the object too, it counts this entry as redundant, to be dropped later.
         if (scopes.depth() > 1 && epochs.isWithin(scopes.epochOf(0), stamp)) {
             scopes.at(scopes.lastUpTo(stamp)).savedAgain(mark() - before);
         }
@@ -762,6 +767,7 @@ public final class UndoLog extends EntryStack {
     }
 
     private void copyIfUntracked(Object object) {
+        // A synchronized view of a tracked collection is copied only where the replay hash may depend on that copy.
         if (!CopyRules.isCopied(object)) {
             notCopied = object.getClass();
         } else if (SynchronizedViews.unwrap(object) == object || scopes.mayBeReplayed()) {

@@ -2,7 +2,14 @@ package dev.reknit.runtime.state.fields;
 
 import org.jspecify.annotations.Nullable;
 
-/** Whether a field is state, and why. {@link #of} decides that for the weaver and the runtime. */
+/**
+ * Whether a field is state, and why. {@link #of} decides that for the weaver and the runtime.
+ *
+ * <p>In a woven class, {@code transient} excludes a field from the state. A library also uses it for contents that it
+ * serializes by other means, such as the table of a map. So if an unwoven class is involved, a transient field is
+ * rolled back, unless default serialization would drop it too. The constants from {@code UNSERIALIZED} on distinguish
+ * these cases.
+ */
 public enum FieldRole {
     STATIC(/* isRolledBack= */ false, /* isSaved= */ false, "static"),
     GENERATED(false, false, "added by weaving"),
