@@ -42,6 +42,24 @@ import org.jspecify.annotations.Nullable;
  * shard through {@link Staging}. In-memory queues record when each run is due. They may have stale entries, so each
  * entry is checked under the lock of its shard.
  *
+ * <p>The hash of a run's key selects the shard that has its row, records and messages. A run passes through these
+ * steps:
+ *
+ * <ol>
+ *   <li>{@code put} stores the row. It either names this {@code session} as the owner, or queues the run unless that
+ *       is blocked. A changed row may leave its old entry behind, which is then stale.
+ *   <li>A claim removes due entries, and {@code tryClaim} decides by the current row. If all were stale, it takes
+ *       more.
+ *   <li>The owner's writes pass {@code requireOwned}, and {@link #release} queues the run again.
+ *   <li>An ended run waits in its own queue for {@link #purge}.
+ * </ol>
+ *
+ * <p>After a restart, the session is new. So no run has an owner, and the constructor fills the queues from the rows.
+ *
+ * <p>Two things prevent claims. An operator may pause the whole store, which shard 0 saves. And the unfinished runs of
+ * a restored backup are held, because they may repeat steps, while new runs execute. {@code setPaused(false)} ends
+ * both.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class FolderRunStore implements RunStore {
@@ -331,6 +349,7 @@ public final class FolderRunStore implements RunStore {
             if (last != null) {
                 shard.append(run.id(), RunShard.Entry.of(last));
             }
+            // A cancellation or message that arrived while the run had an owner has not made it due, so do that now.
             boolean wakes = state == RunState.WAITING
                     && (current.cancelled() || shard.hasUnreceived(id(run), run.id(), reason));
             long next = wakes ? now() : due;

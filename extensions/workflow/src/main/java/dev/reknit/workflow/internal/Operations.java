@@ -225,6 +225,8 @@ public final class Operations implements WorkflowsMXBean {
         if (!risk.isEmpty()) {
             throw refusal(run, risk + ". Abandon the run, or confirm with --force or forceRetry.");
         }
+        // A failed run loses its end and its final failure, so that the replay executes that step again. Any other run
+        // keeps its history. The stored reason shows the next execution that an operator has asked for the retry.
         int records = switch (run.shownState()) {
             case WAITING, BLOCKED -> RetryRules.ALL_RECORDS;
             case FAILED -> RetryRules.recordsBeforeFailure(resumableHistory(run));
@@ -263,6 +265,7 @@ public final class Operations implements WorkflowsMXBean {
         if (!store.cancel(run)) {
             throw refusal(existing(run.name(), run.key()), "An ended run cannot be cancelled.");
         }
+        // Only an execution can compensate the steps, and a blocked run is never claimed, so make it due.
         if (run.state() == RunState.BLOCKED) {
             reset(run, RunState.WAITING, store.now(), "", RetryRules.ALL_RECORDS);
         }

@@ -19,6 +19,15 @@ import org.jspecify.annotations.Nullable;
  * Buffers the new runs and messages of a transaction in a folder store until the transaction commits. Until then, the
  * transaction locks only their keys and ids. Shards are locked last and in ascending order, so an open transaction
  * delays no other run, and two transactions cannot deadlock over shards. Thread-safe.
+ *
+ * <ol>
+ *   <li>{@link #start} or {@link #send} locks the {@link StagingSlot} of the key or id, checks for a duplicate, and
+ *       fills the slot. Locking is an atomic call, so a caller without a transaction gets one that commits at once.
+ *   <li>{@link #insertUpTo} moves the contents into the shards, just before the commit at the latest. It empties each
+ *       slot, so nothing is inserted twice. A rollback empties the slot too.
+ *   <li>The end of the transaction unlocks the slot. Another transaction that has waited for the same key or id then
+ *       finds the committed run or message in the shard.
+ * </ol>
  */
 final class Staging {
     private final Map<String, StagingSlot> slots = new ConcurrentHashMap<>();

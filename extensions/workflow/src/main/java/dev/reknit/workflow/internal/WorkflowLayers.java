@@ -62,7 +62,17 @@ public final class WorkflowLayers implements WorkflowPolicies {
         }
     }
 
-    /** Replays or records the outcome of a step, and redirects the application's call of a workflow to the engine. */
+    /**
+     * Decides what a call of a step or workflow method means on this thread:
+     *
+     * <ul>
+     *   <li>A step that a body calls becomes a {@link StepCall}, which replays or records its outcome.
+     *   <li>A step that is called elsewhere, or within another step, runs as a plain method.
+     *   <li>The application's call of a workflow is answered by the engine, and does not enter the body.
+     *   <li>The engine then calls the same woven method, and that call enters the body. If the workflow is also a step,
+     *       this call becomes a {@code StepCall} too.
+     * </ul>
+     */
     private static final class Outer implements Layer {
         private final Run run;
         private boolean runsBody;

@@ -41,6 +41,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The background work for one store: claims due runs for the {@link Workers} of each workflow, and runs the
  * {@link Upkeep}. Thread-safe.
+ *
+ * <p>It has two threads of its own. Each works once in every poll interval, or earlier if its semaphore is released:
+ *
+ * <ul>
+ *   <li>The poller runs {@link #dispatch}. It claims no more runs than the workers have free slots for, and a worker
+ *       then executes each run until it ends or halts. {@link #wake} announces the runs that this process has made due;
+ *       the periodic claim finds all others.
+ *   <li>The upkeep thread does the periodic tasks, so that they do not delay a claim.
+ * </ul>
+ *
+ * <p>A direct call of a workflow executes on the caller's thread instead of a worker. Either kind of execution calls
+ * back through {@link RunOwner}, for example to {@link #release} a run that has halted.
  */
 public final class Engine implements RunOwner {
     private static final long REFRESH_MILLIS_PER_RUN = 10;
@@ -49,6 +61,7 @@ public final class Engine implements RunOwner {
     final Environment environment;
     public final RunStore store;
     public final WorkflowSettings settings;
+    /** The served workflow versions, by {@code name#version}. */
     public final Map<String, Served> served = new ConcurrentHashMap<>();
     private final Set<Operation> warned = ConcurrentHashMap.newKeySet();
 
@@ -61,6 +74,7 @@ public final class Engine implements RunOwner {
 
     private final Semaphore wakeups = new Semaphore(0);
     private final Semaphore upkeepWakeups = new Semaphore(0);
+    /** The workers by the name of their workflow, without a version. */
     private final Map<String, Workers> workers = new ConcurrentHashMap<>();
     private final List<Thread> pollers;
 
@@ -73,9 +87,13 @@ public final class Engine implements RunOwner {
     /** The exit hook, which is needed because a shared store has no hook of its own until it holds an object. */
     private final @Nullable ExitHook atExit;
 
+    /** The latch of each caller that awaits a run, with the id of that run. {@link #signal} opens them. */
     private final Map<CountDownLatch, UUID> watchers = new ConcurrentHashMap<>();
 
-    /** Runs that this process owns without executing them, because the store failed. */
+    /**
+     * Runs that this process owns without executing them, because the store failed. No process can claim such a run
+     * while its owner lives, so each {@link #dispatch} tries its release again.
+     */
     private final Map<StoredRun, Halt> unreleased = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
@@ -177,6 +195,7 @@ public final class Engine implements RunOwner {
         ready.forEach((pool, versions) -> {
             int free = pool.free();
             if (free == 0) {
+                // With this flag, the next worker that frees a slot wakes the poller.
                 pool.mayHaveDueRuns.set(true);
             } else if (pool.mayHaveDueRuns.getAndSet(false)) {
                 claim(versions, free);
@@ -186,6 +205,7 @@ public final class Engine implements RunOwner {
         });
         if (polls) {
             lastPoll = System.nanoTime();
+            // All claimed runs may belong to the same workflow, so the fewest free slots set the limit.
             idle.values().stream()
                     .mapToInt(each -> workersOf(each).free())
                     .min()
@@ -258,6 +278,7 @@ public final class Engine implements RunOwner {
         workers.keySet().forEach(this::wake);
     }
 
+    /** Wakes the receiver of a message, whether it waits on a thread of this process or has been released. */
     @Override
     public void messageSent(String workflow, String key) {
         for (Served version : served.values()) {
@@ -271,15 +292,24 @@ public final class Engine implements RunOwner {
         wake(workflow);
     }
 
+    /**
+     * Gives up the ownership of a run whose execution has halted, and stores the halt's state, due time and reason. If
+     * the store fails, the poller repeats the release later.
+     *
+     * @return true if the run is released, or its release is postponed; false if it has another owner, is gone, or is
+     *     already stored as ended or blocked
+     */
     @Override
     public boolean release(StoredRun run, Halt halt) {
         try {
+            // After an exception or a failed release, a write may have committed although its answer was lost. The run
+            // is then reread, so that an end or block that this write has stored is not overwritten.
             StoredRun current =
                     halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
             boolean active = current != null && current.isActive();
-            // The run may have ended in a write whose answer was lost, and that end must not be overwritten.
             if (active) {
                 StoredRecord last = halt.unwritten;
+                // The record may have committed too. It is missing only if the history ends just before it.
                 boolean isMissing = last != null && store.history(run).size() == last.index();
                 store.release(run, halt.state, halt.due, halt.reason, isMissing ? last : null);
             }

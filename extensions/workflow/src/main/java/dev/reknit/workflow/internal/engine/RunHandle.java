@@ -41,6 +41,7 @@ public final class RunHandle implements WorkflowRun {
     /** Null if this process does not serve the workflow. */
     private final @Nullable Served served;
 
+    /** The row as it was when this handle was created. It identifies the run; {@link #current} has the state. */
     private final StoredRun run;
 
     /** The outcome, if the call that began the run has also executed it; otherwise null. */
@@ -106,6 +107,7 @@ public final class RunHandle implements WorkflowRun {
         return message.isEmpty() ? stopped.reason() : stopped.reason() + ": " + message;
     }
 
+    /** Rereads the run. A later run with the same key has another id, and does not count. */
     public StoredRun current() {
         StoredRun current = store.find(name(), key());
         return current != null && current.id().equals(run.id())
@@ -170,7 +172,14 @@ public final class RunHandle implements WorkflowRun {
         }
     }
 
-    /** Waits for the outcome. With {@code executes}, this thread also executes the run whenever it can claim it. */
+    /**
+     * Waits for the outcome, and returns or throws it. Each round of the loop rereads the run, because any process may
+     * end it. While the run is active, the round either executes it or waits once, in virtual or real time.
+     *
+     * @param executes whether this thread executes the run whenever it can claim it, as the direct caller of a workflow
+     *     method does. If that execution halts for a wait, it has no outcome, and the loop claims the run again when
+     *     due
+     */
     public @Nullable Object await(long timeoutNanos, boolean executes) {
         long began = System.nanoTime();
         Simulation simulation = engine.simulation;
@@ -181,6 +190,7 @@ public final class RunHandle implements WorkflowRun {
         }
         Execution.Outcome outcome = known;
         while (outcome == null) {
+            // Watch before reading, so that an execution that ends in between still opens the latch.
             CountDownLatch released = engine.watch(run);
             try {
                 StoredRun current = engine.isClosed() ? null : current();
@@ -199,14 +209,17 @@ public final class RunHandle implements WorkflowRun {
                 if (version != null && claimed != null) {
                     outcome = version.execute(claimed, /* start= */ null, /* background= */ false);
                 } else if (simulation != null) {
+                    // The engine runs in virtual time: wait until the run is due or its row changes.
                     boolean unused = simulation.await(
                             wait > 0 ? TimeUnit.MILLISECONDS.toNanos(wait) : Long.MAX_VALUE,
                             () -> isStopped() || !current().equals(current));
                 } else if (wait > 0 && skipsSleep(current, wait, left)) {
+                    // A test has moved the time of a container's engine, which counts against the timeout.
                     nanos -= TimeUnit.MILLISECONDS.toNanos(wait);
                 } else if (executes && wait > 0) {
                     engine.sleep(wait);
                 } else {
+                    // An execution in this process opens the latch; one in another process is noticed by polling.
                     boolean unused = released.await(Math.min(left, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
                 }
             } catch (InterruptedException interrupt) {

@@ -33,6 +33,7 @@ public final class Served extends WorkflowVersion {
 
     public final Engine engine;
     final Set<Execution> executions = ConcurrentHashMap.newKeySet();
+    /** Whether the registration has allowed background executions. Direct calls work before that. */
     public volatile boolean resumed;
     volatile boolean closed;
 
@@ -58,6 +59,18 @@ public final class Served extends WorkflowVersion {
 
     /**
      * Begins a run, or finds the existing run with the same key. For a direct call, executes a new run on this thread.
+     *
+     * <p>If another run has the key, its state decides:
+     *
+     * <ul>
+     *   <li>One that {@linkplain #freesKey frees its key}, such as a cancelled run, is replaced. If the store does not
+     *       replace it, it is awaited as in the next case.
+     *   <li>One that is still being cancelled is awaited once, unless the call is direct. If it is still in the way
+     *       after that, the call is rejected.
+     *   <li>Any other is returned if it was started with the same arguments. Otherwise the call is rejected.
+     * </ul>
+     *
+     * @param direct true if the caller waits for the outcome; false within {@code Workflows.start}
      */
     public RunHandle begin(@Nullable Object[] arguments, boolean direct) {
         boolean execute = direct && engine.settings.executes();
@@ -142,7 +155,7 @@ public final class Served extends WorkflowVersion {
             return replaced == null ? engine.store.begin(run, start) : engine.store.replace(replaced, run, start);
         } catch (RuntimeException unknown) {
             if (run.state() == RunState.RUNNING) {
-                // The write may have committed.
+                // The write may have committed, and this process would then own a run that it does not execute.
                 engine.releaseLater(run, new Halt(RunState.RUNNING, run.due(), "", null, null));
             }
             throw unknown;

@@ -18,6 +18,17 @@ import java.util.stream.Stream;
  * The periodic tasks of an engine: waking the runs whose message has arrived, publishing slow steps, purging expired
  * runs, and counting the rest. The counts reveal unserved workflows, and blocked runs to replay. The tasks have their
  * own thread, because counting reads all retained runs.
+ *
+ * <p>{@link #runBatch} does them at three rates:
+ *
+ * <ul>
+ *   <li>Each call wakes the receivers and publishes the slow steps.
+ *   <li>Every ten seconds, at {@link #nextPurge}, it purges. After a full batch it asks to be called again at once.
+ *   <li>After a complete purge it counts, if this process has changed a run or {@link #nextIdleCount} has come. That
+ *       time is not deferred while any run is blocked, because only a count leads to its replay.
+ * </ul>
+ *
+ * <p>A newly served workflow and the end of the startup each cause a purge and a count at once.
  */
 final class Upkeep {
     private static final int BATCH = 500;
@@ -38,6 +49,7 @@ final class Upkeep {
     private final RunStore store;
     private final Monitoring monitoring;
     private final Runnable runAgain;
+    /** True from a registration to the first count after {@link #startupEnd}. Until then, more may be served. */
     private final AtomicBoolean starting = new AtomicBoolean();
     private volatile long startupEnd;
     private Set<SlowStep> published = Set.of();

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The time is recorded only if the method reads it, and before anything can depend on it. So if a history ends
  * without such a record, the next execution may choose a new time.
+ *
+ * <p>Each stretch of the body between two steps or waits has three calls: {@link #enter} chooses its time,
+ * {@link #leave} notes whether the body has read it, and {@link #takeRecord} supplies the record to append before the
+ * next step or wait. The mutable fields describe the latest stretch.
  */
 final class BodyClock {
     private final RunStore store;
@@ -28,7 +32,9 @@ final class BodyClock {
     private @Nullable Runnable leave;
     private int position;
     private long time;
+    /** Whether the time comes from the history, instead of being chosen by this execution. */
     private boolean replayed;
+    /** Whether the time needs no further record, because it is replayed or {@link #takeRecord} has returned one. */
     private boolean recorded;
     private boolean bodyHasReadTime;
 

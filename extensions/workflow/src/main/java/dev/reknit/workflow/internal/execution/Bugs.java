@@ -47,7 +47,10 @@ public final class Bugs {
         }
     }
 
-    /** Returns whether an exception counts as a bug. */
+    /**
+     * Returns whether an exception counts as a bug. A misuse always does. If the workflow lists its business failures
+     * in {@code failOn}, so does every other exception; without that list, only the typical programming errors do.
+     */
     boolean isBug(Throwable failure) {
         if (hasMisuse(failure)) {
             return true;

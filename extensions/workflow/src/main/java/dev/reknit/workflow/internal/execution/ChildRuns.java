@@ -40,6 +40,12 @@ import org.jspecify.annotations.Nullable;
  * Its {@link ParentLink} sends a copy of its outcome as a message, so the parent waits as for any message, and does not
  * depend on the child's retention. The start of a child is recorded like a step, whose position identifies the child.
  * An operator's retry of the parent gives a failed child a further attempt; see {@link ChildRetries}.
+ *
+ * <p>The outcomes of all children share one topic, so a wait receives them in the order of their arrival. If the body
+ * awaits child A and child B ends first, B's outcome is recorded, B leaves {@link #unfinished} and gets its
+ * {@code report}, and the wait goes on. The body has <em>seen</em> the end of B only once it awaits B, or
+ * {@link #awaitFirst} returns B. The difference matters to a retry, which leaves alone the failures that the body has
+ * seen and handled. All fields are rebuilt by each replay.
  */
 public final class ChildRuns {
     private static final int NEVER = Integer.MAX_VALUE;
@@ -62,6 +68,7 @@ public final class ChildRuns {
      */
     private final Map<UUID, StoredRecord> early = new HashMap<>();
 
+    /** Whether the body has passed the record of a retry of children. Only then can an outcome be {@link #early}. */
     private boolean hasRetried;
 
     /** A logical clock for {@link #unseenBefore}. It ticks when the body starts a child, or sees the end of one. */

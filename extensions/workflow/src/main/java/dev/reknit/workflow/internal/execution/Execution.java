@@ -35,6 +35,21 @@ import org.jspecify.annotations.Nullable;
  * Executes a workflow method, the <em>body</em>, once on one thread, for a run that this process owns. While the run's
  * history has records, they answer the body's steps and waits; after that, new records are appended. A {@link Halt}
  * stops the body early. {@link RunEnding} then ends or releases the run.
+ *
+ * <p>{@link #execute} loads the history and calls the body. For each step or wait of the body, a helper such as
+ * {@link StepCall}, {@link Waits} or {@link ChildRuns} then calls these methods in order:
+ *
+ * <ol>
+ *   <li>{@link #nextPosition()} records the time if the body has read it, and numbers the call.
+ *   <li>{@link #replay} returns the stored record of the call, or blocks the run if the history has another call next.
+ *   <li>If there is no record, the execution is <em>live</em>. The helper does the real work, creates a
+ *       {@link #record}, and stores it with {@link #append}. An atomic step instead calls {@code write} within its
+ *       transaction, and {@link #noteDurable} after the commit.
+ *   <li>{@link #continueAfterStep} or {@link #continueAfterWait} fixes the time that the body sees next.
+ * </ol>
+ *
+ * <p>{@link #block}, {@link #park}, {@link #suspend} and {@link #cancel} return a halt for their caller to throw. They
+ * write nothing, but remember the halt, so that {@link #checkHalt} throws it again if the body has caught it.
  */
 public final class Execution {
     /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
@@ -55,6 +70,7 @@ public final class Execution {
     }
 
     public final StoredRun run;
+    /** The compensations of the steps so far, newest first. They are not stored; a replay collects them again. */
     public final Deque<Undo> undos = new ArrayDeque<>();
     final RunOwner engine;
     public final Waits waits;
@@ -80,6 +96,7 @@ public final class Execution {
 
     private Replay history = new Replay(List.of());
     private @Nullable BodyClock clock;
+    /** The position of the current or latest step or wait; -n while step n is compensated. */
     private int position;
 
     /** Whether sets and maps keep their order when a decoded Java record copies them. Earlier releases lost it. */
@@ -88,7 +105,9 @@ public final class Execution {
     /** True from the engine's call of the workflow method until that call reaches the woven code. */
     private boolean entering;
 
+    /** Whether compensation has begun. Then {@link #moveTo} sets the positions, and a cancellation has no effect. */
     private boolean undoing;
+    /** Whether cancellation was requested, as of the claim, the latest written record or {@link #refresh}. */
     private boolean cancelled;
     private volatile @Nullable Halt halt;
 
@@ -230,6 +249,7 @@ public final class Execution {
         return pass.apply(other);
     }
 
+    /** Blocks a run that may be crashing its processes, or that is resumed so often that its replays are too costly. */
     private void checkProgress() {
         if (run.claims() > MAX_CLAIMS) {
             throw block("its process ended " + MAX_CLAIMS + " times without progress", null);
@@ -260,6 +280,7 @@ public final class Execution {
         try {
             return new Outcome(workflow.invoke(served.receiver, (Object[]) start[1]), null);
         } catch (Throwable failure) {
+            // If the call has not reached the woven code, the exception is not one of the body.
             if (entering) {
                 throw blockAsMisfit("its arguments do not suit " + workflow.method, failure);
             }
@@ -324,6 +345,7 @@ public final class Execution {
         }
     }
 
+    /** Hides this execution until {@link #leaveStep}, so that a step that another step calls is not recorded. */
     public void enterStep() {
         CURRENT.set(null);
         patches.setBetweenSteps(false);
@@ -406,6 +428,10 @@ public final class Execution {
         return record;
     }
 
+    /**
+     * Returns the halt for code that reaches something other than the next record. It blocks the run, with one
+     * exception: if this code lacks a patch, the other processes of a shared store first get a chance to claim the run.
+     */
     Halt mismatch(String found) {
         StoredRecord record = Objects.requireNonNull(history.peek());
         if (record.kind() != Kind.PATCH) {
@@ -545,6 +571,7 @@ public final class Execution {
         }
     }
 
+    /** Creates the next record of the history, without writing it. */
     StoredRecord record(int at, Kind kind, String name, int attempt, @Nullable Throwable failure, byte[] payload) {
         return new StoredRecord(
                 history.size(),
@@ -602,6 +629,7 @@ public final class Execution {
         return record;
     }
 
+    /** Notifies the test hooks. This precedes each write, so it also halts an execution that must not write. */
     void notifyListeners(int record, boolean durable) {
         checkLive();
         try {

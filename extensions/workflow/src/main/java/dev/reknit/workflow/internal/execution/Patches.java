@@ -24,6 +24,14 @@ import org.jspecify.annotations.Nullable;
  * <p>After a crash, older code may have begun the step that follows the call, without a record. The run must then
  * repeat that step with the same key. So it takes a patch only if it is certainly between two steps, or if the {@link
  * PatchMarks} show that every process that has owned it since its latest record had the patch too.
+ *
+ * <p>For example, a patch inserts {@code screen()} between {@code reserve()} and {@code charge()}, and a history ends
+ * with {@code reserve}. If its owner has released the run there at a shutdown, the run takes the patch. If an owner
+ * with the old code has crashed, {@code charge} may have begun at position 2. The patch would move it to another
+ * position and step key, and so might charge twice; the run therefore skips the patch.
+ *
+ * <p>This knowledge passes from owner to owner in {@link StoredRun#reason}: {@link #markWith} supplies the text for
+ * each record, {@link #reason(StoredRecord)} that for a release, and the next execution's constructor reads it.
  */
 public final class Patches {
     private static final String PREFIX = "patch ";
@@ -45,11 +53,13 @@ public final class Patches {
     private final Execution execution;
     private final Map<String, Boolean> answers = new HashMap<>();
     private final String ownMark;
+    /** The reason that the run had when it was claimed, without its marks. */
     private final String reason;
 
-    /** The patches of all owners that may have begun a step since the latest record. */
+    /** The patches common to all owners that may have begun a step since the latest record; empty if one is unknown. */
     private final Set<String> patchesOfAllOwners = new HashSet<>();
 
+    /** Whether it is certain that no step has begun without a record. Entering a step clears it; progress sets it. */
     private volatile boolean betweenSteps;
 
     Patches(Execution execution, String ownMark) {
@@ -67,6 +77,7 @@ public final class Patches {
      */
     private void inferFromEarlierOwners(boolean wasBetweenSteps) {
         StoredRun run = execution.run;
+        // One claim is this execution's own. Any other is that of an owner that has died, perhaps within a step.
         betweenSteps |= wasBetweenSteps && run.claims() <= 1;
         List<Set<String>> marks = run.reason().equals(reason) ? List.of() : PatchMarks.in(run.reason());
         // Each claim must have left a mark, and so must the owner before them if it may have begun a step.

@@ -36,7 +36,24 @@ public final class RunEnding {
         engine = execution.engine;
     }
 
-    /** Ends the run with the outcome of its body. Returns null if the run was cancelled, or called continueWith. */
+    /**
+     * Ends the run with the outcome of its body. The first of these cases applies:
+     *
+     * <ol>
+     *   <li>The body has called {@code continueWith}: the run is released with a fresh history.
+     *   <li>The execution has halted, other than by a cancellation: the halt is thrown again, even if the body caught
+     *       it.
+     *   <li>The run is cancelled, even if its body has returned: it is compensated, and ends as cancelled.
+     *   <li>The body has returned: the run is done.
+     *   <li>The exception is a bug or may stem from a shutdown or interrupt, or an operator is retrying the child that
+     *       threw it: a new halt is thrown.
+     *   <li>Otherwise the run is compensated, and ends as failed.
+     * </ol>
+     *
+     * <p>The caller passes a thrown halt to {@link #release}.
+     *
+     * @return null if the run was cancelled, or has called {@code continueWith}
+     */
     @Nullable
     Outcome end(Outcome outcome) throws Throwable {
         if (execution.continuation.commitIfRequested()) {
@@ -99,6 +116,7 @@ public final class RunEnding {
         }
     }
 
+    /** Cancels the children and calls the undo methods. These are recorded like steps, so a crash loses no progress. */
     private void compensate() throws Throwable {
         execution.beginUndo();
         execution.children.cancelUnfinished();
@@ -116,6 +134,7 @@ public final class RunEnding {
         }
     }
 
+    /** Writes the last record and releases the run in one commit, which also sends a child's outcome to its parent. */
     private void finish(RunState state, String reason, @Nullable Throwable failure, byte[] payload) {
         if (!execution.history().isOver()) {
             throw execution.mismatch("its end");
@@ -123,6 +142,7 @@ public final class RunEnding {
 
         StoredRecord last = execution.record(0, Kind.END, execution.bugs.origin(failure), 0, failure, payload);
         ParentLink parent = ParentLink.in(execution.history().records());
+        // A failed run that an operator can retry, being neither compensated nor a child, is retained for keepFailed.
         boolean allowsRetry = state == RunState.FAILED && !execution.isUndoing() && parent == null;
         // The application may reuse the key after keep, so the retention must not depend on whether the children that
         // were not awaited happened to have ended.
@@ -150,6 +170,8 @@ public final class RunEnding {
         execution.leaveBody();
         Throwable cause = stop.getCause();
         boolean blocked = stop.state == RunState.BLOCKED;
+        // A blocked run may be replayed and blocked again many times. It gets a further BLOCK record only if that
+        // differs: in its reason, in whether the run is between steps, or in the step that a retry would repeat.
         boolean hasNewReason = blocked && execution.history().sameBlock(stop.reason) == null;
         StoredRecord last = execution.history().lastBlock();
         boolean needsRecord = hasNewReason

@@ -33,7 +33,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a step or undo method in a run: replays its records, or records its attempts and outcome. */
+/**
+ * One call of a step or undo method in a run: replays its records, or records its attempts and outcome. The constructor
+ * takes the position, and {@code WorkflowLayers} then drives the call:
+ *
+ * <ol>
+ *   <li>{@link #begin} replays the records. If they have the outcome, only {@code deliver} follows.
+ *   <li>{@link #attempt} runs each attempt, inside the step's policies. Between attempts, {@link #retryAfter} records
+ *       the failure and waits. The retry policy counts the recorded attempts, so its limits hold across restarts.
+ *   <li>{@link #finish} records the outcome of the policies.
+ *   <li>{@link #deliver} registers the step's compensation, and passes the outcome to the body.
+ * </ol>
+ *
+ * <p>A plain step is recorded after it has run, so a crash in between repeats it. An atomic step writes its result in
+ * the transaction of its attempt, so its changes and its record commit together or not at all.
+ */
 public final class StepCall implements DurableAttempts {
     private static final ThreadLocal<@Nullable StepCall> CURRENT = new ThreadLocal<>();
 
@@ -57,12 +71,14 @@ public final class StepCall implements DurableAttempts {
      */
     private final ReentrantLock lock = new ReentrantLock();
 
+    /** The durable record that ends this call, whether replayed or new; null until there is one. */
     private volatile @Nullable StoredRecord outcome;
 
     /** The result that an atomic attempt has written. It becomes the outcome if the attempt commits. */
     private @Nullable StoredRecord staged;
 
     private @Nullable StepCall outer;
+    /** The number of recorded failed attempts, including those of earlier executions. */
     private int failed;
     private long firstFailure;
     private String lastError = "";
@@ -139,6 +155,8 @@ public final class StepCall implements DurableAttempts {
             outcome = execution.append(execution.copy(outcomeBeforeRetry));
             return false;
         }
+        // An operator's retry skips the delay. The second argument says whether an earlier execution may have run this
+        // step, in which case a cancellation must compensate it.
         await(
                 execution.isRetried() ? 0 : due,
                 hasActed || failed > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep());
@@ -213,6 +231,7 @@ public final class StepCall implements DurableAttempts {
         return wrapped.call();
     }
 
+    /** Runs an attempt and writes its result in one transaction. Sets {@link #outcome} only if that commits. */
     private @Nullable Object atomically(Callable<@Nullable Object> body) throws Exception {
         AtomicStep unit = new AtomicStep();
         lock.lock();
@@ -237,6 +256,7 @@ public final class StepCall implements DurableAttempts {
             }
             return result;
         } catch (Exception failure) {
+            // If the result was written, the exception stems from the commit, which may still have taken effect.
             if (staged != null && outcome == null) {
                 checkRolledBack(failure, unit.isCommitted());
             }

@@ -16,6 +16,10 @@ import java.util.Set;
  * no frame between the workflow method and its wait may have a {@code finally} block, a monitor or a handler of errors
  * around its call. The weaver has recorded those calls for the workflow method, and the class files show them for all
  * other methods. If a frame is unknown, the wait keeps its thread.
+ *
+ * <p>For example, the body calls {@code remind()}, which calls {@code Workflows.sleep}. Unwinding is safe if the body
+ * has no call of {@code remind} in such a region, and {@code remind} has none of {@code sleep}. Calls are compared by
+ * name only, so one guarded call counts for all calls of that name in its method.
  */
 final class Unwinding {
     private static final StackWalker STACK =
@@ -41,6 +45,7 @@ final class Unwinding {
         if (workflow.isStep()) {
             return true;
         }
+        // The weaver has moved the body into a method of this name. The list has the frames above it, innermost first.
         String body = "reknit$" + workflow.method.getName();
         List<StackFrame> frames =
                 STACK.walk(all -> all.takeWhile(each -> each.getDeclaringClass() != workflow.method.getDeclaringClass()

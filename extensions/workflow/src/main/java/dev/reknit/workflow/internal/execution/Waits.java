@@ -29,7 +29,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The sleeps, retry delays and waits for messages or children of one execution. */
+/**
+ * The sleeps, retry delays and waits for messages or children of one execution. The due time of a wait is recorded, so
+ * a replay waits only for the remaining time. There are two ways to wait:
+ *
+ * <ul>
+ *   <li>The run is <em>parked</em>: a {@link Halt} unwinds the body and frees the thread, and a later execution replays
+ *       the history up to the wait. This is the choice for messages, and for delays of more than ten seconds.
+ *   <li>The run waits on its thread, and rereads the store at intervals to notice a message or cancellation. This saves
+ *       a replay for a short delay or a loop of messages. It is also necessary if {@link Unwinding} finds that the body
+ *       would notice the halt, as in a {@code finally} block.
+ * </ul>
+ *
+ * <p>A sleep has one {@code SLEEP} record. A wait for a message ends with a {@code MESSAGE} or {@code TIMEOUT} record,
+ * which follows an {@code AWAIT} record with the due time only if the run really had to wait.
+ */
 public final class Waits {
     private static final long MAX_THREAD_WAIT_MILLIS = 10_000;
 
@@ -44,12 +58,16 @@ public final class Waits {
 
     private final Execution execution;
     private final Operation workflow;
+    /** The ids of the messages that the body has received. They stay in the inbox, so each read must skip them. */
     private final Set<UUID> received = new HashSet<>();
 
     /** Has a permit if this process has sent the run a message. */
     private final Semaphore arrivals = new Semaphore(0);
 
-    /** The position of the latest wait for a message that has timed out; otherwise -1. */
+    /**
+     * The position of the latest wait for a message that has timed out; otherwise -1. If the body fails right after it
+     * by {@code orElseThrow()}, that need not count as a bug.
+     */
     private int timedOut = -1;
 
     Waits(Execution execution, Operation workflow) {
@@ -72,6 +90,7 @@ public final class Waits {
         long due = WaitRecords.dueIn(
                 record != null ? record : begin(position, Kind.SLEEP, SLEEP, execution.waitStart() + millis));
         if (execution.isLive()) {
+            // No earlier execution can have passed a sleep that is not over, so none has begun the next step.
             if (execution.now() < due) {
                 execution.patches.setBetweenSteps(true);
             }
@@ -218,6 +237,9 @@ public final class Waits {
      * Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. A loop first keeps
      * its thread, for a time that grows with the cost of a replay. It does not after a restart, since each further crash
      * would count against the run.
+     *
+     * @param begun whether an earlier execution has written the {@code AWAIT} record of this wait
+     * @param beginsNow whether the first read accepts any stored message, even one whose time is after {@code due}
      */
     private @Nullable Message awaitMessage(Wanted wanted, long due, boolean begun, boolean beginsNow) {
         execution.checkLive();

@@ -21,8 +21,16 @@ import org.jspecify.annotations.Nullable;
  * and all that followed it, such as those of a {@code finally} block: they stay in the history, but the cursor skips
  * them. So no position, and therefore no step key, passes to another call. If the body repeats a call that was set
  * aside, the call gets its former position. A negative position belongs to a compensation, and 0 to the run as a whole.
+ *
+ * <p>For example, a history has {@code START, RESULT 1, FAILURE 2, RESULT 3, BLOCK 2, RETRY 2}, where a {@code finally}
+ * block has called step 3. The cursor replays only {@code RESULT 1}. When the body calls steps 2 and 3 again,
+ * {@link #takeSetAside} finds their records by name and arguments. Any other call gets position 4.
+ *
+ * <p>Independently of retries, {@link #bringForward} lets the body call recorded steps in another order. A step that is
+ * moved keeps its position, but takes the <em>place</em> of another, which determines the time that the body sees next.
  */
 public final class Replay {
+    /** The records that were stored when this cursor was created. */
     private final List<StoredRecord> all;
 
     /** The records that this execution has appended. */
@@ -37,9 +45,11 @@ public final class Replay {
     /** For each step that {@link #bringForward} has moved, the position whose place it has taken. */
     private final Map<Integer, Integer> places = new HashMap<>();
 
+    /** The cursor, as an index in {@link #toReplay}. */
     private int next = 1; // Record 0 has the run's arguments.
 
     private int highestPosition;
+    /** Whether this execution has appended a record other than a reading of the clock. */
     private boolean progressed;
 
     public Replay(List<StoredRecord> all) {
@@ -88,7 +98,7 @@ public final class Replay {
         return last != null && last.kind() == Kind.BLOCK ? last : null;
     }
 
-    /** Returns the position of the body's next call: the recorded one, or else one that no record has. */
+    /** Returns the recorded position of the body's next call, or else allocates one that no record has. */
     public int nextPosition() {
         StoredRecord record = peek();
         return record != null && record.position() > 0 ? record.position() : ++highestPosition;
@@ -234,6 +244,7 @@ public final class Replay {
         return all.size() + appended.size();
     }
 
+    /** Adds a record that this execution has made durable. */
     public void appended(StoredRecord record) {
         appended.add(record);
         progressed |= record.kind() != Kind.CLOCK;

@@ -35,10 +35,12 @@ import org.jspecify.annotations.Nullable;
  * be saveable and the history does not change.
  */
 public final class MockedSteps implements TestSupport.Mocks {
+    /** The outcomes of each mock's stubs. They are static, because an instance lasts for only one execution. */
     private static final Map<Object, Map<Call, Stubbed>> OUTCOMES = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final Execution execution;
     private final @Nullable MockitoAccess mockito;
+    /** How often this execution has called each method. A replay counts alike, and so finds the same outcomes. */
     private final Map<Method, Integer> calls = new HashMap<>();
 
     /** The first step that a mock has answered although the history has its record next. */
@@ -98,6 +100,7 @@ public final class MockedSteps implements TestSupport.Mocks {
         }
     }
 
+    /** Answers a call on a stand-in by an earlier outcome or the stub, and registers the step's compensation. */
     private @Nullable Object step(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
         Declared declared = Declared.of(method);
         Step step = declared.annotation(Step.class);

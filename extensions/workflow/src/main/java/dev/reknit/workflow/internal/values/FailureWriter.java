@@ -34,6 +34,14 @@ import org.jspecify.annotations.Nullable;
  * Converts an exception into a tree of JDK values. The value of a field is encoded like the result of a step if that is
  * possible. Otherwise it is taken apart, and each part that cannot be recorded becomes null. {@code declared} has the
  * types of the fields that lead to a value, which decide whether it may be taken apart.
+ *
+ * <p>A node is a string, a boxed primitive, or an array that begins with its kind. An exception becomes
+ * {@code ["exception", class name, its own fields, the fields of the JDK's classes]}, where both maps lead to further
+ * nodes. If a field holds a response with a status and an open stream, the response cannot be encoded whole. It becomes
+ * {@code ["object", class name, fields]}, with the status and without the stream.
+ *
+ * <p>An instance writes one tree. Its nodes share one budget of bytes, and stack traces another; what does not fit is
+ * left out.
  */
 final class FailureWriter {
     private static final int MAX_BYTES = 512 << 10;
@@ -51,6 +59,7 @@ final class FailureWriter {
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final Set<String> omitted = new LinkedHashSet<>();
+    // The encoding and the message of the exception that is being written. A nested one replaces both temporarily.
     private Values values;
     private String message = "";
     private int bytesLeft = MAX_BYTES;

@@ -30,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  * A hash of arguments that is the same in every process, whatever the order of sets and maps. Objects that are not
  * data, such as services, do not count.
  *
+ * <p>The records of a step begin with it instead of the arguments, so that a replay detects a call with other
+ * arguments. Adding a field to an argument's class changes the hash too, but must not block the unfinished runs. The
+ * two further hashes let {@link #matches} recognize that case.
+ *
+ * @param value the hash of the arguments' contents
  * @param classes a hash of the names of the application's classes among them
  * @param fields a hash of the names of their fields, or of the versions of their codecs
  */

@@ -30,6 +30,18 @@ import org.jspecify.annotations.Nullable;
  * serialization is the only access to them. Each stream has a single object, whose references are replaced by indexes
  * into a list, and exists only in memory, so stored bytes never select a class to deserialize. The grammar is that of
  * the Java Object Serialization Specification, section 6.4.
+ *
+ * <ul>
+ *   <li>To read the fields, {@link #of} lets {@link Capture} serialize the exception, and parses the bytes. Each object
+ *       in a field is added to a list, and the stream gets only its index as a string, such as "2". So that object need
+ *       not be serializable.
+ *   <li>To set them, {@link #create} builds such a stream by hand, and lets {@link Input} deserialize it, which turns
+ *       each index back into its object.
+ * </ul>
+ *
+ * <p>If a class does not take part in this, both fall back to the message, cause, stack trace and suppressed
+ * exceptions, which the public API offers. A <em>handle</em> is the number by which a stream refers back to an earlier
+ * descriptor, string or object. Handles are assigned implicitly in order, so both directions have to count them.
  */
 public final class JdkFields implements ObjectStreamConstants {
     /** The name of the field that has the message of a constructor. */
@@ -230,12 +242,14 @@ public final class JdkFields implements ObjectStreamConstants {
             handles.add(failure);
         }
 
+        /** Keeps the first object, which is the exception, and replaces each further one by its index. */
         @Override
         protected Object replaceObject(Object value) {
             references.add(value);
             return references.size() == 1 ? failure : Integer.toString(references.size() - 1);
         }
 
+        /** Queues the class instead of writing its descriptor, so that {@link #readReference} need not parse one. */
         @Override
         protected void writeClassDescriptor(ObjectStreamClass descriptor) {
             described.add(descriptor.forClass());

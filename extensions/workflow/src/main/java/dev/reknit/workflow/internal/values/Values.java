@@ -23,7 +23,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the arguments and results of one method, each with the descriptions of its classes. Thread-safe. */
+/**
+ * Encodes the arguments and results of one method, each with the descriptions of its classes. The bytes have the length
+ * of those descriptions, the descriptions, and the value; null has no bytes at all. Thread-safe.
+ *
+ * <p>A body may call a step for each element of a set or map, so a decoded value must iterate in the same order in
+ * every process. Encoding therefore replaces hash tables by linked ones ({@link TableOrder}). While a body decodes a
+ * value, {@code Set.copyOf} and {@code Map.copyOf} in the constructors of woven Java records keep that order too. If a
+ * trial decoding shows that an order is lost nevertheless, encoding logs a warning once.
+ */
 public final class Values {
     private static final int MAX_BYTES = 1 << 20;
 
@@ -36,6 +44,7 @@ public final class Values {
     public final @Nullable ClassLoader loader;
     private final StateTypes types;
     private final List<Type> declared;
+    /** Whether a declared type names a table such as {@code ConcurrentHashMap}, which no linked one can replace. */
     private final boolean declaresUnlinked;
     private final Map<Class<?>, Values> ofExceptions = new ConcurrentHashMap<>();
     private volatile boolean reportedOrder;
