@@ -28,12 +28,26 @@ import org.jspecify.annotations.Nullable;
  * The unit also counts its outcome and its waits for locks in the method's meters. Not thread-safe.
  */
 public final class AtomicUnit extends HeldLocks {
+    // A unit is driven from outside, in this order:
+    // 1. AtomicGate creates it for an outermost atomic call, which will end it. A database that the call uses becomes
+    //    the outer transaction. If the thread is already in a database transaction, TransactionUnit creates the unit
+    //    instead. It then spans all calls until that transaction ends, and each of them counts as nested.
+    // 2. Every atomic call begins with enter. A nested one that returns calls keptCall. One that throws calls
+    //    rollBackStatements, and failedHalfway if its rows remain. Both then call leave. The call that ends the unit
+    //    never leaves, so it still counts as running during the commit.
+    // 3. To commit, the creator calls applyDeferred and closes the unit's scope, which calls commit with all locks
+    //    held. After the locks are released, it calls awaitSafe and counted. To roll back, it calls takeBack, and the
+    //    scope restores the objects.
+
     private static final UUID NO_ID = new UUID(0, 0);
 
     private final Site site;
     private final AtomicMeters meters;
     private final BiConsumer<AtomicUnit, UndoLog> enlistStores;
+
+    /** The first participant decides, and the others prepare. */
     private final List<Participant> participants = new ArrayList<>(2);
+
     private List<Runnable> deferred = List.of();
     private UUID id = NO_ID;
     private String changedIdentities = "";
@@ -53,7 +67,13 @@ public final class AtomicUnit extends HeldLocks {
     /** The number of running atomic calls. */
     private int runningCalls;
 
+    /**
+     * The number of nested calls whose changes have stayed in the unit. A connection compares it with the value at the
+     * start of its transaction, to find out whether the unit has calls of that transaction.
+     */
     private long keptCalls;
+
+    /** How many of those were counted because they changed an object of a store with {@code joinTransactions}. */
     private long joinedChanges;
 
     /** The reason why this unit can only be rolled back, if any. */
@@ -162,6 +182,7 @@ public final class AtomicUnit extends HeldLocks {
         if (outer != null) {
             outer.leaveCall();
         }
+        // The count reaches 0 only in a surrounding transaction, when control returns to the code that will end it.
         if (runningCalls == 0 && outer != null) {
             outer.returned();
             if (failsCall && !aborted) {
@@ -326,6 +347,8 @@ public final class AtomicUnit extends HeldLocks {
             throw new RefusedCallException(site + " was rolled back: " + rollbackOnly);
         }
         if (outer != null) {
+            // An atomic call must not commit half of a nested one. If no call is running, the application itself
+            // commits the surrounding transaction, which decides for rows and objects alike.
             if (failedHalfway != null && runningCalls > 0) {
                 throw new RefusedCallException(site + " was rolled back: " + failedHalfway
                         + " had failed within it after it had changed the database, and the exception was"
@@ -341,6 +364,9 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
+    // Enlists the changed stores, prepares all participants but the first, and lets that one decide. A failure up to
+    // the decision rolls all of them back. A sole participant leaves the wait for its fsync until the locks are
+    // released.
     @Override
     protected void commit(UndoLog log) {
         try {

@@ -9,6 +9,16 @@ import org.jspecify.annotations.Nullable;
  * the transaction began before the first atomic call, it ends the unit. Otherwise it belongs to that call, and ends
  * with the call. Not thread-safe.
  *
+ * <p>While the unit runs, {@link #enterCall} and {@link #leaveCall} enclose each nested call. To commit, the unit
+ * calls:
+ *
+ * <ol>
+ *   <li>{@link #elect}, and {@link #begin} on the result. If that returns false, the remaining steps are skipped.
+ *   <li>{@link #announce}, once the other participants have begun to prepare.
+ *   <li>{@link #decide} and {@link #awaitDecision}, once they are prepared.
+ *   <li>{@link #finished}, once they have committed. Like the second step, this is skipped if there are no others.
+ * </ol>
+ *
  * @hidden Internal; not part of the API.
  */
 public interface OuterTransaction extends Participant {

@@ -33,6 +33,29 @@ import org.jspecify.annotations.Nullable;
  * that it wrote, and its result. The record of a command is its <i>entry</i>. Each has the hash of the calls before it,
  * so a replay detects when it diverges.
  *
+ * <p>Every durable object has an instance. Recovery calls {@code resume}, and the object accepts calls between
+ * {@link #open} and {@link #close}. The methods for checkpoints only delegate to the {@link ObjectLog}. For a new
+ * command, {@link CommandCall} calls:
+ *
+ * <ol>
+ *   <li>{@link #enter}, which chooses the call's time and randomness.
+ *   <li>{@link #arguments} and {@link #prepare}, which encode the arguments before the body can change them.
+ *   <li>{@link #append} and {@link #keepDone}, after the body has returned and its digest is in {@link #lastDone}.
+ *   <li>{@link #awaitCall}, after it has released the lock.
+ *   <li>{@link #abort}, if an enclosing call is rolled back later.
+ * </ol>
+ *
+ * <p>A replay invokes the same woven method, which has no parameter to mark it as one. So the two sides communicate
+ * through the fields of this class:
+ *
+ * <ol>
+ *   <li>{@link Replay} or {@link OrderedCalls} calls {@link #replayNext}, and invokes the method.
+ *   <li>The {@link CommandCall} consumes the flag by {@link #takeReplaying}, and calls {@link #reachReplayed}. It
+ *       computes the digest, but appends nothing. It reports a rollback by {@link #takenBack}.
+ *   <li>The invoker calls {@link #takeReplaying} too: if the flag is still set, the body was never reached.
+ *       {@link Replay} then compares {@link #lastDone} with the entry, unless the call {@link #wasTakenBack}.
+ * </ol>
+ *
  * @hidden Internal; not part of the API.
  */
 public final class Journal {
@@ -126,7 +149,10 @@ public final class Journal {
         return log.last();
     }
 
-    /** Makes the caller of the last call wait also for the records that were appended after its entry. */
+    /**
+     * Assigns all records so far to the last call, so that {@link #awaitCall} waits for them too. Called after the
+     * effects of a command were logged behind its entry, because its replay might differ.
+     */
     public void belongsToCall() {
         lastRecordOfCall = last();
     }
@@ -298,6 +324,7 @@ public final class Journal {
         if (!current.isFollowedBy(this)) { // A standby replica appends nothing, so its journal need not be open.
             log.checkOpen(method);
         }
+        // In a call that several replicas execute, derive the inputs from that call's, so that all get the same.
         RecordedInputs shared = current.shared();
         return shared == null ? buffers().inputs.renew(Digest.mix(buffers().seed, calls)) : shared.next();
     }
@@ -390,6 +417,7 @@ public final class Journal {
                     null);
         }
         this.log.checkWritable(method);
+        // An entry refers to its method and classes by index, so a declaration must have introduced all of them.
         if (declaredClasses() != call.arguments.classes()) {
             try {
                 declare();
@@ -475,6 +503,10 @@ public final class Journal {
         declaredClassCount = call.arguments.classes();
     }
 
+    /**
+     * Returns the number of declared classes. First resets it to -1 if a state was saved since the last declaration,
+     * because a replay starts after that state and would miss the declaration.
+     */
     private int declaredClasses() {
         if (log.takeNeedsMethodDeclaration()) {
             declaredClassCount = -1;

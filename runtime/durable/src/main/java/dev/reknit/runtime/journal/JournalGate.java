@@ -81,6 +81,8 @@ public final class JournalGate {
     public JournaledCall begin(Object self) {
         JournalOwner owner = OrderedCalls.isUsed() ? JournalOwner.of(self) : null;
         OrderedCalls ordered = owner == null ? null : owner.ordered();
+        // The body runs here unless the object is in a cluster. It also does if this thread is already in a command on
+        // the object, which means that it is applying a call that the cluster has ordered.
         if (owner == null
                 || ordered == null
                 || owner.journal() == CurrentCall.ofThread().journal()) {
@@ -156,6 +158,11 @@ public final class JournalGate {
         }
     }
 
+    /**
+     * Chooses how a call on a durable object is logged. In an atomic unit, or in another journaled call on the same
+     * object, it needs no record of its own. In a journaled call on another object, it is rejected. Otherwise it is
+     * logged as effects or as a command, as the object prescribes.
+     */
     private JournaledCall open(JournalOwner owner, Scope scope, UndoLog log, int scopeStart, boolean waits) {
         Journal journal = owner.journal();
         JournaledMethod method = method(journal.methods());
@@ -167,7 +174,8 @@ public final class JournalGate {
         // What logs the enclosing journaled call, if there is one: an EffectLogging, or a Journal for a command.
         Object enclosing = log.redo() != null ? log.redo() : CurrentCall.journalOfThread();
         if (enclosing == journal || (enclosing == null && effects == null)) {
-            // An object that logs effects also takes this path while it replays older commands.
+            // This is a new command, a nested one or a replay, which enters the journal before it invokes the method.
+            // So an object that logs effects also takes this path while it replays older commands.
             return CommandCall.open(owner, method, scope, log, scopeStart, waits);
         }
         if (enclosing == null) {

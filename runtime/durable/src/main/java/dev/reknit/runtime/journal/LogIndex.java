@@ -23,6 +23,21 @@ import org.jspecify.annotations.Nullable;
  * updated with each append. An object's <i>number</i> is its id in the journal, which a {@link Declaration} links to
  * its name and key. A <i>tombstone</i> is the record of an object's removal. Thread-safe.
  *
+ * <p>The index covers the journal after the packs, so an object that it lacks may still exist. An object passes through
+ * it as follows:
+ *
+ * <ol>
+ *   <li>Its first record adds it under its number. It can be found by name once a declaration is read or, if that was
+ *       pruned, once {@link #findOrName} supplies the name from another source.
+ *   <li>If a transaction removes it, the removal is <i>pending</i> from the commit until the tombstone is written. The
+ *       journal is retained meanwhile, since only the transaction's record shows the removal.
+ *   <li>The tombstone ({@code forget}) drops the object, and stays in {@link #removed()} to hide its entry in a pack.
+ *   <li>After a compaction, {@link #discardUpTo} drops the tombstones and the unused objects that the packs now cover.
+ * </ol>
+ *
+ * <p>Lookups by name or number take no lock. The monitor orders naming against eviction, and keeps the sorted names in
+ * step.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class LogIndex implements RecordReader {

@@ -17,6 +17,13 @@ import org.jspecify.annotations.Nullable;
  * The index of the journal records of one object. The methods named after an event, such as {@code called}, each add
  * one record. A record is <i>void</i> if a later abort record has cancelled it. Thread-safe.
  *
+ * <p>The changes of a two-phase commit, and those that are too large for a redo record, arrive in two steps.
+ * {@link #checkpointed} notes them as <i>undecided</i>, and they count only once {@link #decided} notes the record that
+ * commits them.
+ *
+ * <p>An abort also invalidates the states that were saved in between. If the record at 20 cancels the call at 10, a
+ * checkpoint at 15 contains that call, so {@link #isTrueAt} is false from 10 to 19.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class LoggedObject {

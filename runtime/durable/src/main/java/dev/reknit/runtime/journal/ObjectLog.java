@@ -18,6 +18,16 @@ import org.jspecify.annotations.Nullable;
  * accepts calls. The records refer to the object by an id, its <i>number</i>, which a {@link Declaration} introduces.
  * Guarded by the object's lock, so the records are in the order of the changes.
  *
+ * <p>Declarations are repeated, for two reasons. After a checkpoint file, the earlier journal may be pruned, so
+ * {@link #declared} writes the identity again. After any saved state, also one in the journal, a replay skips the
+ * earlier records, so the next command must declare its methods and classes again. {@link Journal} learns that from
+ * {@link #takeNeedsMethodDeclaration}.
+ *
+ * <p>A record may become durable before it is indexed, and pruning on another thread would then overlook it. So each
+ * append runs between {@link #beginAppend} and {@link #endAppend}, and that thread stays before {@link #unsettledFrom}.
+ * A redo record may cover several objects, so its writer appends it itself, and calls these two methods and
+ * {@link #committed} for each object.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class ObjectLog {

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * units decided in this store, whose outcome other stores may ask for, and the units prepared in this store and decided
  * elsewhere. Thread-safe.
  *
+ * <p>The deciding store writes one {@code DECIDED} record, and retains the decision until no participant can ask for
+ * it. Each other store writes {@code PREPARED}, and later {@code FINISHED} or {@code DROPPED}. Between the two, the
+ * unit is in doubt there.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class UnitIndex {
@@ -22,8 +26,8 @@ public final class UnitIndex {
     private final Map<UUID, UnitRecord> prepared = new ConcurrentHashMap<>();
 
     /**
-     * The committed units that were decided elsewhere, by deciding store; null after {@code takeFinished} has returned
-     * them.
+     * The committed units that were decided elsewhere, by the name of the decider. They are taken once, after the
+     * journal has been read, so that the deciders can forget them. Null from then on.
      */
     @GuardedBy("this")
     private @Nullable Map<String, List<UUID>> finished = new HashMap<>();

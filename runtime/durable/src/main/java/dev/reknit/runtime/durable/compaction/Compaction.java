@@ -37,6 +37,17 @@ import org.jspecify.annotations.Nullable;
  * rewrites an entry a logarithmic number of times. An object is <i>passive</i> if it is not in memory, and has no
  * record after the compacted part of the journal. The pack may <i>absorb</i> such an object's checkpoint files: it
  * takes over their state, so that they can be deleted.
+ *
+ * <p>{@link Compactor} calls {@code write} once, installs the result, and then runs the {@link #cleanup()} tasks.
+ * Writing has three steps:
+ *
+ * <ol>
+ *   <li>Collect the objects that need a new entry: those that were changed, removed or renamed, or are absorbed.
+ *   <li>Divide the old packs into the newest ones, which are <i>merged</i> and so replaced, and the <i>bases</i>, which
+ *       stay.
+ *   <li>Walk through those objects and the merged packs together, in the order of identities. An unchanged entry is
+ *       copied. A changed one is computed from the object's previous entry, its files and its journal records.
+ * </ol>
  */
 final class Compaction {
     /** If more objects than this have checkpoint files, the files of small passive objects move into the pack. */
@@ -48,13 +59,20 @@ final class Compaction {
     private final StoreIndex index;
     private final DirectAccess access;
     private final Packs oldPacks;
+
+    /** The last journal position that the new pack replaces. */
     private final long position;
+
     private final NavigableSet<Identity> changed = new TreeSet<>(Identity.ORDER);
     /** The objects that later records may refer to, by their ids in the journal. */
     private final Map<Long, Identity> names = new HashMap<>();
 
+    /** The checkpoint directory, which lists each object's files and former names, as it was when this run began. */
     private final Map<Identity, CheckpointDirectory.Entry> directoryEntries;
+
+    /** The old identities of renamed objects. Each gets a tombstone, which hides its entry in the bases. */
     private final Set<Identity> formerNames = new HashSet<>();
+
     private final Set<Identity> toAbsorb = new HashSet<>();
 
     /** Deletions that must wait until nobody reads the old packs. */
@@ -171,6 +189,10 @@ final class Compaction {
         }
     }
 
+    /**
+     * Returns whether an object is keyed and not loaded, and has only small files. Its newest file must be the one that
+     * the directory lists as newest, so none is absorbed while a later one is missing.
+     */
     private boolean mayAbsorb(Identity identity) {
         List<StoredCheckpoint> files = index.files().of(identity);
         CheckpointDirectory.Entry entry = directoryEntries.get(identity);
@@ -268,6 +290,10 @@ final class Compaction {
                 || index.files().of(identity).stream().anyMatch(each -> each.position() >= packedUpTo);
     }
 
+    /**
+     * Returns the new entry of an object. That is a tombstone if it has no earlier entry, no record up to the position
+     * and no file to absorb, as after its removal.
+     */
     private PackEntry compact(Identity identity, ObjectSource source) {
         LoggedObject logged = source.logged();
         boolean absorbs = toAbsorb.contains(identity);
@@ -279,6 +305,8 @@ final class Compaction {
                 .run(LogVolume.PACKED_BYTES, absorbs);
         CheckpointDirectory.Entry entry = directoryEntries.get(identity);
         long superseded = packed.file();
+        // The files can go if the entry's image replaces even the newest of them. They stay if the directory has
+        // changed by the time of the cleanup, as it does when the object writes another checkpoint.
         if (absorbs && entry != null && packed.image() != null && superseded >= entry.newest()) {
             cleanup.add(() -> {
                 if (entry.equals(index.directory().find(identity))) {

@@ -38,6 +38,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A crash is harmless at each step: the pack becomes durable, a journal record announces it, the merged packs are
  * deleted, and the journal is pruned.
+ *
+ * <p>The store's callbacks {@linkplain #request request} a compaction if the journal is too long, the indexes take too
+ * much memory, or removed objects occupy half of the store. In a compaction, {@link CompactionPoint} chooses how much
+ * of the journal to replace, {@link Compaction} writes the pack, {@link #install} switches new readers to it, and
+ * {@link #cleanUp} waits for the earlier readers before it deletes their files.
  */
 public final class Compactor implements StoreExtension {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;
@@ -49,10 +54,18 @@ public final class Compactor implements StoreExtension {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final DurableStore store;
+
+    /** Completes when the requested compaction ends; null if there is none. Further requests are ignored meanwhile. */
     private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> running = new AtomicReference<>();
+
+    /** The deletions that are outstanding since the last switch of packs. Confined to the checkpoint writer. */
     private final List<Runnable> cleanup = new ArrayList<>();
+
     private final RemovedBytes removedBytes;
+
+    /** The access to the store's files; null while compaction is not enabled. */
     private volatile @Nullable DirectAccess access;
+
     /** The configured size of the journal that triggers a compaction; 0 if it is not configured. */
     private volatile long maxLogBytes;
 
@@ -64,7 +77,10 @@ public final class Compactor implements StoreExtension {
     /** Only backups and shipping need the journal before this position. */
     private volatile long neededFrom;
 
-    /** The size of the journal's index after the last attempt to compact. */
+    /**
+     * The size of the journal's index after the last attempt to compact. Only growth beyond it triggers the next one,
+     * because compaction cannot drop the objects that are in memory.
+     */
     private volatile int lastIndexSize;
 
     /** The number of objects that had checkpoint files after that attempt. */
@@ -123,6 +139,10 @@ public final class Compactor implements StoreExtension {
         neededFrom = position;
     }
 
+    /**
+     * Starts a compaction if the journal exceeds the configured limit. Without one, it must exceed both the default and
+     * the size of all checkpoint files.
+     */
     private void requestIfJournalIsLarge() {
         long bytes = Objects.requireNonNull(access).logBytesFrom(neededFrom);
         if (maxLogBytes != 0
@@ -290,7 +310,10 @@ public final class Compactor implements StoreExtension {
         }
     }
 
-    /** Runs one compaction, and returns whether it has written a pack. */
+    /**
+     * Runs one compaction, and returns whether it has written a pack. {@code isRequested} means that
+     * {@link #compactFully} has asked for it, so all packs are merged.
+     */
     private boolean compact(int maxFileOwners, boolean isRequested) {
         DirectAccess direct = access;
         if (direct == null || store.isClosed() || store.storage().failure() != null) {

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The backed-up files of a store, starting with the last backup before the moment that is to be restored.
  *
+ * <p>The {@code state} has two folders. Its {@code files()} are the checkpoints of that backup, the <i>base</i>, and
+ * the journal from there on. Its {@code history()} adds the checkpoints of later backups, and is what the view reads;
+ * it is unrelated to the {@code history} of this record.
+ *
  * @param view a read-only store over those files
  * @param history the branch of the journal that they belong to; each restore begins a new one
  * @param limit the last position that can belong to the moment; later records are of another history
@@ -49,7 +53,10 @@ public record Archive(
         return new Archive(state, view, moment, history, position, time);
     }
 
-    /** Returns whether the files have everything up to the moment, given their {@link #timeline}. */
+    /**
+     * Returns whether the files have everything up to the moment. Either that was known when they were found, or their
+     * {@link #timeline} ends before they do, which shows that they have a record from after the moment.
+     */
     public boolean reachesMoment(Timeline timeline) {
         return asOf.equals(Instant.MAX) || timeline.last() < Math.min(limit, view.durable());
     }
@@ -65,8 +72,10 @@ public record Archive(
                 || only.stream().anyMatch(each -> each.object().numbers().contains(number));
         long last = timeline.last();
         long inherited = moment.isTime() ? limit : last;
-        // A key is an object's id, which is the position of its creation, or 0 if unknown. A value is the position of
-        // its removal.
+        // The first test looks for a restored object that existed at the moment, and was erased later. A key is its id,
+        // which is the position of its creation, or 0 if unknown; a value is the position of its removal. The second
+        // test applies if records after the base are needed: it looks for a branch that begins at or after the moment,
+        // and has inherited a journal from which records were erased.
         return timeline.erasures().entrySet().stream()
                         .filter(each -> each.getValue() > from() && isRestored.test(each.getKey()))
                         .anyMatch(each -> each.getKey() == 0 || (each.getKey() <= last && each.getValue() > last))

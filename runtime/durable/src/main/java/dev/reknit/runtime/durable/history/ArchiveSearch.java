@@ -41,6 +41,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A time selects the {@link History} that the store had at that time, even if a restore has abandoned it since. A
  * position selects the newest history that reaches it. A copy of a later history serves up to the position at which it
  * branches off.
+ *
+ * <p>For example, a store with history A is restored on Wednesday to position 100 of Monday, which begins history B. A
+ * search for Tuesday selects A. A backup of B can supply the records up to 100, but only a copy of A has the rest.
+ *
+ * <p>There are two searches. {@link #before} finds the backups that an existing store continues, for a caller that
+ * reads that store too. {@link #until} needs no such store. It selects the history, describes how far each backup or
+ * copy follows it as an {@code End}, and takes the first to which the journal has no gap, in this order:
+ *
+ * <ol>
+ *   <li>a backup that reaches the moment;
+ *   <li>another copy that reaches it, joined to the backups that it continues;
+ *   <li>for a time that no backup reaches, the backup or copy that goes furthest.
+ * </ol>
  */
 public final class ArchiveSearch {
     private final BackupRepository backups;
@@ -160,6 +173,8 @@ public final class ArchiveSearch {
         for (Details each : moment.isTime() ? allBackups : List.<Details>of()) {
             CopyInfo info = each.info();
             Long before = ends.put(info.history().id(), info.lastRecord());
+            // The backup must have records that the selected history lacks, and more than the previous backup of its
+            // own history. The backup that a restore makes of the store it replaces is no such evidence.
             if (isEarlier(info.history(), selected)
                     && !each.backup().isOfReplacedStore()
                     && moment.isBehind(each.backup()) // The backup began after the moment.
@@ -350,6 +365,8 @@ public final class ArchiveSearch {
         if (branch == null) {
             return selected.id() != own.id() && began(own).isAfter(moment.time());
         }
+        // The store descends from the selected history. It lacks calls if it is not known to have inherited all of them
+        // up to the moment, and a backup shows that the selected history went on beyond the branch.
         return !branch.asOf().isAfter(moment.time())
                 && allBackups.stream()
                         .map(Details::info)
@@ -361,6 +378,8 @@ public final class ArchiveSearch {
         List<Details> lineage = allBackups.stream()
                 .filter(each -> each.info().leadsTo(history) && !isOutdated(each, List.of()))
                 .toList();
+        // Go back through the backups that leave no gap before the store's first record. If the records of one differ
+        // from the store's, try an older one, but none beyond the last backup before the moment.
         for (int i = lineage.size() - 1; i >= 0 && lineage.get(i).backup().position() + 1 >= store.first(); i--) {
             Backup last = lineage.get(i).backup();
             StoreState state = backups.findStore(source, moment::isBefore, last::equals);

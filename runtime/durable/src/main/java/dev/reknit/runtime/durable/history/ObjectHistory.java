@@ -25,6 +25,15 @@ import org.jspecify.annotations.Nullable;
  * checkpoints and records that make up its state at a point in time. A <i>logged state</i> is a redo record or a
  * checkpoint in the journal. The object's <i>number</i> is its id in the journal; it gets a new one each time it is
  * created.
+ *
+ * <p>The timeline first reports the object's files and records, through methods such as {@code add}, {@link #decided}
+ * and {@link #entered}. It then asks {@link #fromPack} or {@link #fromLog} for a {@link Recipe}. Throughout,
+ * {@code last} is the last position to include, and {@code from} is that of the object's last removal up to there, or
+ * 0. Data before {@code from} belongs to an earlier object with the same identity.
+ *
+ * <p>For example, an object has a file at position 10, and redo records at 12, 15 and 20. Its recipe for position 17
+ * has the file as its base, and the logged states 12 and 15. If the record at 15 builds on a state at 14 that is lost,
+ * the recipe is not <i>known</i>.
  */
 public final class ObjectHistory {
     private Identity identity;
@@ -38,6 +47,8 @@ public final class ObjectHistory {
     private NavigableMap<Long, Long> firstCalls = Collections.emptyNavigableMap();
 
     private final NavigableSet<Long> removals = new TreeSet<>();
+
+    /** The checkpoint files that exist, by file number. */
     private NavigableMap<Long, StoredCheckpoint> files = Collections.emptyNavigableMap();
 
     /**
@@ -46,7 +57,9 @@ public final class ObjectHistory {
      */
     private final NavigableMap<Long, Logged> logged = new TreeMap<>();
 
+    /** The journal's lists of the object's checkpoint files, by position. They reveal files that no longer exist. */
     private NavigableMap<Long, CheckpointDirectory.Entry> directoryEntries = Collections.emptyNavigableMap();
+
     /** The positions of abort records, by the position of the record that each cancels. */
     private NavigableMap<Long, Long> aborted = Collections.emptyNavigableMap();
 
@@ -60,7 +73,8 @@ public final class ObjectHistory {
     private long lastRecord;
 
     /**
-     * A checkpoint that occupies a range of positions in the journal.
+     * A logged state, which occupies a range of positions in the journal. {@code isCopy} means that the same state was
+     * also written to a checkpoint file.
      *
      * @param base the position of the state that it builds on; 0 if it is a full state
      * @param counts the position from which it is valid; {@link Long#MAX_VALUE} while its transaction is undecided
@@ -303,6 +317,11 @@ public final class ObjectHistory {
         return recipe(base, hasBase, last, includesFile, logFrom);
     }
 
+    /**
+     * Adds to a base the logged states that were committed, and not rolled back, as of {@code last}. Those that begin
+     * before {@code recordsFrom} are skipped. The state is unknown if {@code hasBase} is false or there is a gap,
+     * unless a full state follows, which needs nothing before it.
+     */
     private Recipe recipe(
             RecoveryRule.Base base, boolean hasBase, long last, Predicate<Snapshot> includesFile, long recordsFrom) {
         long from = lastRemovalUpTo(last);
@@ -372,11 +391,17 @@ public final class ObjectHistory {
         return oldest != null && !includesFile.test(oldest.snapshot());
     }
 
+    /** Returns false if the state at a position includes a record that was cancelled later, up to {@code last}. */
     private boolean hasNoAbortedChanges(long position, long last) {
         return aborted.headMap(position, true).values().stream()
                 .noneMatch(abortPosition -> abortPosition > position && abortPosition <= last);
     }
 
+    /**
+     * Returns whether the journal reaches back to the object's creation, so that no file is needed. It does if it has
+     * the preceding removal, or was never pruned. Otherwise it must have a creation record, and no sign of an older
+     * object: an earlier removal, or a first directory entry with a number whose creation is missing.
+     */
     private boolean journalHasCreation(long from, long logFrom) {
         return from > 0
                 || logFrom == 1

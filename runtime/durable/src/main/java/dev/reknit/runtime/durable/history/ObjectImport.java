@@ -40,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A transaction record before the objects carries the time and binds them together; another one after them marks the
  * import as complete. Only then are the files of the old states deleted. A retry after a crash therefore finds either
  * the same input as the first attempt, or nothing left to write.
+ *
+ * <p>The caller first tries {@link #finishWritten}, and calls {@code write} if that has nothing to finish. While an
+ * import runs, the folder has a note with its object and moment, by which a retry recognizes it and a different import
+ * is rejected. The static methods also serve other writers of past states, and leave no note.
  */
 public final class ObjectImport {
     private static final String BEGINS = "reknit.restore";
@@ -85,6 +89,7 @@ public final class ObjectImport {
         }
         List<Identity> found;
         try (FolderStore store = FolderStore.open(folder, StoreFiles.settings(folder, keys))) {
+            // Each record overwrites the flag, so it is true only if the journal ends with this import's end mark.
             AtomicBoolean isWritten = new AtomicBoolean();
             store.read(
                     Math.max(store.first(), begunAt),

@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <p>An object's history breaks where a commit builds on a missing state, or where the hash of its commands jumps
  * across lost records. The object is rewritten with its state before the break. A transaction after the break cannot be
  * kept for that object, so the other objects of the transaction are also rolled back to before it, transitively.
+ *
+ * <p>{@link #run} plans everything before it writes: {@link #check} finds the breaks among the saved states,
+ * {@link #checkCalls} those among the commands after them, and {@link #rollBackPartners} spreads them to other objects.
+ * Each step may replace an object's planned state by an earlier one. A state is planned as a <i>recipe</i>, which lists
+ * a base and the redo records or logged checkpoints (<i>logged states</i>) to apply to it.
  */
 public final class ObjectSalvage {
     private static final int BATCH = 200;
@@ -38,6 +43,8 @@ public final class ObjectSalvage {
 
     private final Store store;
     private final Timeline timeline;
+
+    /** The destroyed ranges of the journal that no pack replaces, from the first position of each to its last. */
     private final NavigableMap<Long, Long> lostRecords;
 
     /** The states to write, by object; null for an object of which nothing usable is left. */
@@ -95,6 +102,7 @@ public final class ObjectSalvage {
             losses.putIfAbsent(
                     identity, "continues from an older checkpoint, and may lose changes that are not in the journal");
         }
+        // The object is lost if no saved state precedes the break, and the journal cannot rebuild it from its creation.
         if (rewritten.containsKey(identity)
                 && !usable.hasCheckpoint()
                 && !timeline.of(identity, usable.last(), anyFile -> true).isKnown()) {
@@ -104,14 +112,18 @@ public final class ObjectSalvage {
         }
     }
 
-    /** Returns the part of a recipe before its first logged state that is incomplete or lacks its base. */
+    /**
+     * Returns the part of a recipe before its first logged state that is incomplete or lacks its base.
+     * {@code isSuspect} means that the object is already known to have lost data, so that every gap is a break.
+     */
     private ObjectHistory.Recipe upToBreak(ObjectHistory.Recipe recipe, boolean isSuspect) {
         long reached = recipe.base().hasState()
                 ? recipe.base().position()
                 : recipe.object().lastRemovalUpTo(recipe.last());
         for (int i = 0; i < recipe.logged().size(); i++) {
             ObjectHistory.Logged each = recipe.logged().get(i);
-            // Recovery skips a logged state whose base is missing, unless the logged state is a commit.
+            // Recovery skips a logged state whose base is missing, unless it is a commit. A commit is a single redo
+            // record, or a logged checkpoint that takes effect through a later record.
             boolean isCommit = each.first() == each.last() || each.counts() != each.last();
             boolean isGap = RecoveryRule.Step.of(each.base(), reached) == RecoveryRule.Step.GAP;
             boolean missesRecords =

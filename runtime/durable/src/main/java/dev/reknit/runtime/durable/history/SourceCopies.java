@@ -26,6 +26,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the copies of a backed-up store (the <i>source</i>) whose journal a restore may append to the backups: in the
  * store's own folder, or at the site to which it is shipped. Clones of the store and unrelated stores are excluded.
+ *
+ * <p>A candidate is compared with the newest backup by two ids. The <i>store id</i> is common to a store and all its
+ * clones, and so excludes unrelated stores. The <i>copy id</i> distinguishes a restored or copied store from its
+ * original, where it is empty.
+ *
+ * <p>A copy has all calls that were acknowledged before its time {@code asOf}. That is {@link Instant#MAX} for a copy
+ * that is known to be up to date, and {@link Instant#EPOCH} if nothing is known.
  */
 public final class SourceCopies {
     private final BackupRepository backups;
@@ -75,6 +82,8 @@ public final class SourceCopies {
             return null;
         }
         Flaw flaw = view.flaw();
+        // A torn last write was never acknowledged as durable. Other damage, or being a standby, may mean missing
+        // calls.
         boolean isWhole = (flaw == null || flaw.kind() == Flaw.Kind.TORN)
                 && StoreLayout.checkBounds(folder).isEmpty()
                 && !folder.list().contains(FolderStore.STANDBY);

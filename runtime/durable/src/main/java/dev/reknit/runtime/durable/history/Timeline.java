@@ -52,6 +52,16 @@ import org.jspecify.annotations.Nullable;
  * transactions, a <i>partner</i>, is therefore rolled back to just before the first such transaction, which undoes its
  * own later transactions in turn. The result is the latest consistent cut; the technique is known as rollback
  * propagation.
+ *
+ * <p>A timeline is used in three steps:
+ *
+ * <ol>
+ *   <li>The constructor builds an {@link ObjectHistory} for each object, and converts the point in time to the position
+ *       {@link #last()}.
+ *   <li>{@link #of(Identity)} or {@link #withPartners} returns a {@link Recipe}, which says which files and records
+ *       make up a state, or that the state is unknown because some are missing.
+ *   <li>{@link #load} reads the data of a batch of recipes.
+ * </ol>
  */
 public final class Timeline {
     /** The stored size of the states that a caller should {@link #load} at once. */
@@ -70,8 +80,13 @@ public final class Timeline {
 
     private final List<Store> stores;
     private final Moment moment;
+
+    /** The files of the backup before the moment, all of which belong to the moment; empty if no backup is read. */
     private final Set<String> backupFiles;
+
+    /** The last position of that backup. Records up to it precede the moment, whatever their timestamps. */
     private final long from;
+
     private final Predicate<Identity> indexed;
     private final BasePacks packs;
 
@@ -88,6 +103,10 @@ public final class Timeline {
     /** The checkpoints whose last records have not been read yet, by object number. */
     private final Map<Long, ObjectHistory.Logged> incomplete = new HashMap<>();
 
+    /**
+     * The last position that belongs to the moment. For a time, the constructor lowers it to just before the first
+     * record with a later timestamp.
+     */
     private long last;
 
     /** The position of the first record that has a timestamp. */
@@ -386,8 +405,11 @@ public final class Timeline {
      */
     public Recipe of(Identity identity, long until, Predicate<Snapshot> includesFile) {
         ObjectHistory object = Objects.requireNonNullElseGet(byName.get(identity), () -> new ObjectHistory(identity));
+        // The packs of a backup precede the moment. Only the store's own packs have to be checked against the time.
         Instant time = backupFiles.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
         Recipe recipe = recipe(object, until, time, includesFile);
+        // The moment may lie in the pruned part of the journal if it precedes the first remaining position or, for a
+        // time, the first remaining timestamp.
         boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimed);
         // If the log is pruned, a creation record proves nothing: an earlier object with the same key may have been
         // removed.
@@ -421,6 +443,8 @@ public final class Timeline {
             object.numbers().add(packed.number());
         }
         packed.read(0, JournalRecord.reader(record -> noteCarried(object, record)));
+        // An entry with changes after the moment cannot be used, since merged changes cannot be separated. An older
+        // file and the journal may still yield the state, if the records between them were not pruned.
         Recipe recipe = Instant.ofEpochMilli(packed.millis()).isAfter(time)
                 ? null
                 : object.fromPack(packed, until, includesFile);

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Loads the objects of one class that have outbox messages but are not in memory, such as the objects of a process that
  * has crashed. Loading starts their delivery; a failed load is retried after a pause. A <i>pass</i> goes through all
  * candidates, one page of keys at a time; two pages never run at once.
+ *
+ * <p>The sweep ends after a pass without failures, unless other processes write to the store and may leave new messages
+ * behind. While too many of the loaded objects are still delivering, it postpones the next page.
  */
 public final class OutboxSweep {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -44,6 +47,8 @@ public final class OutboxSweep {
     private final DurableClass type;
     private final Function<String, @Nullable Object> load;
     private final List<ObjectContext> delivering = new ArrayList<>();
+
+    /** The key after which the next page begins; null at the start of a pass. */
     private @Nullable String lastKeyOfPage;
 
     /** The keys of the objects that failed to load in this pass; at most one page of keys. */

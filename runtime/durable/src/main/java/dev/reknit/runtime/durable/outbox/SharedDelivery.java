@@ -18,6 +18,18 @@ import org.jspecify.annotations.Nullable;
  * may deliver, and loading or calling the object neither starts nor delays an attempt. The handler runs without any
  * lock, while this process holds a claim on the message. If the claim is lost meanwhile, the attempt is not recorded.
  * Thread-safe.
+ *
+ * <p>Three events request a scan: {@link #begin}, {@link #resume} when the store lists the object as due, and the timer
+ * after a failed attempt. Each leaves its request in the guarded fields, and starts the single worker thread if there
+ * is none. The worker takes and clears these fields, and repeats three steps until it gets no claim:
+ *
+ * <ol>
+ *   <li>Claim the next message in the database.
+ *   <li>Call the handler.
+ *   <li>Commit the outcome: a delivery, a failure with its backoff, or a dead letter after the last attempt.
+ * </ol>
+ *
+ * <p>The worker then ends, unless another scan was requested meanwhile. It never waits for a backoff.
  */
 public final class SharedDelivery<T> {
     /** Bounds the threads that the search for due messages starts. */
@@ -40,7 +52,10 @@ public final class SharedDelivery<T> {
     @GuardedBy("this")
     private boolean isListed;
 
-    /** The failure count for which this process has waited out the backoff; -1 if there is none. */
+    /**
+     * The failure count for which this process has waited out the backoff; -1 if there is none. The next claim passes
+     * it to the store, since another process may have failed again and begun a new backoff.
+     */
     @GuardedBy("this")
     private int awaitedFailures = -1;
 

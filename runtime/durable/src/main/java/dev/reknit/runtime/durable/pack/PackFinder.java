@@ -20,7 +20,10 @@ import java.util.TreeMap;
  */
 public final class PackFinder {
     private final Store store;
+
+    /** The added packs, by file number. Opening removes the current ones, so that the obsolete ones remain. */
     private final NavigableMap<Long, Head> unopened = new TreeMap<>();
+
     private final List<Flaw> missing = new ArrayList<>();
     private final List<Long> numbers = new ArrayList<>();
     private Packs packs = Packs.NONE;
@@ -129,9 +132,8 @@ public final class PackFinder {
      * Returns the number of the pack that the journal announces, if that pack is needed and was not found; otherwise 0.
      */
     public long missingNewest() {
-        // A store that was restored to a point in time lacks the later packs, but still has the journal that those
-        // packs
-        // replaced.
+        // A store that was restored to a point in time lacks the later packs, but still has the journal that they
+        // replaced. So the announced pack is needed only if the journal does not continue the packs that were found.
         return announcedPosition > packs.position() && store.first() > packs.position() + 1 ? announcedNumber : 0;
     }
 

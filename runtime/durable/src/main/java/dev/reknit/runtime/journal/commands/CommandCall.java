@@ -23,6 +23,21 @@ import org.jspecify.annotations.Nullable;
  * One call that is logged as a {@linkplain dev.reknit.runtime.durable command}, or replayed. Used by one thread. The
  * instance of an outermost call is reused, so none of its fields is read after its scope has ended and released the
  * lock.
+ *
+ * <p>The woven method calls {@link #arguments} and, unless that returns null, {@link #written}. It then runs the body,
+ * and calls {@link #succeeded} or {@link #failed}. What these do depends on which fields are set:
+ *
+ * <ul>
+ *   <li>A <i>new call</i> has {@code journal} and {@code newInputs}. It encodes its arguments before the body, and
+ *       afterwards hashes its effects and appends its entry.
+ *   <li>A <i>replay</i> has only {@code journal}. It hashes its effects for comparison, and appends nothing.
+ *   <li>A call on a <i>standby replica</i> has only {@code newInputs}, which it supplies to the body.
+ *   <li>A call that is <i>nested</i> in another on the same object has neither, and only ends its scope.
+ *   <li>A call that is <i>sent to a cluster</i> has {@code ordered}. {@link #answer} replaces its body.
+ * </ul>
+ *
+ * <p>The first two kinds add themselves to the undo log, so that {@link #rolledBack} runs if their own scope or an
+ * enclosing one is rolled back.
  */
 public final class CommandCall extends JournalGate.JournaledCall {
     private static final Undo CALL = new CallUndo();
@@ -115,6 +130,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
             // A standby replica repeats the primary's call with the same inputs, and writes no entry.
             return new CommandCall(scope, null, null, newInputs, current, waits);
         }
+        // After a call within another scope has ended, the undo log still refers to it, so it cannot be reused.
         boolean isReused = waits && log.depth() == 1;
         CommandCall call = isReused ? journal.outermost() : null;
         if (call == null || call.scope() != scope) {
@@ -319,6 +335,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return writtenHash;
     }
 
+    /**
+     * Takes the call out of the object's hash, unless it was never added or another call has built on it since. Then
+     * cancels its entry if one was appended, or tells the replay that there is nothing to compare.
+     */
     private void rolledBack() {
         Journal journal = Objects.requireNonNull(this.journal);
         if (journal.hash() == hashAfter) {

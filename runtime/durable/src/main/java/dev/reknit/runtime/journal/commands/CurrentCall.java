@@ -8,6 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@linkplain dev.reknit.runtime.durable command} that a thread is running, with its <i>inputs</i>: the recorded
  * time and randomness. Each thread has one instance.
+ *
+ * <p>The state is set at two levels. {@link #enter} and {@link #leave} enclose one command, whether new or replayed.
+ * They need no stack, since a nested call on the same object does not enter, and one on another object is rejected.
+ * {@link #repeat} encloses code that must see the same inputs each time it runs: a call on each replica of an object,
+ * or the body of a workflow. It can nest. A command that begins within it derives its inputs from these <i>shared</i>
+ * ones, and the thread returns to them when the command leaves.
  */
 public final class CurrentCall {
     private static final ThreadLocal<CurrentCall> THREADS = Unloading.threadLocal(CurrentCall::new);

@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The digest of an object's last call: hashes of its result and its changes. A replay compares them with those in the
  * call's {@link Entry}, to detect that it has had another effect than the original. Guarded by the object's lock.
+ *
+ * <p>There are three hashes, but an entry has only two fields for them. It stores {@link #collections()} as it is, and
+ * {@code replaced} and {@code written} combined in {@link #after}. A replay XORs the stored value with its own
+ * {@code replaced}. If the old values were the same, the lower 24 bits become 0, and the upper 40 bits are the
+ * original's {@code written}.
  */
 public final class Done {
     private static final int WRITTEN_SHIFT = Long.SIZE - WrittenHash.BITS;

@@ -13,6 +13,16 @@ import org.jspecify.annotations.Nullable;
  * stands still during the call, but {@link #nanoTime} advances by a microsecond with each reading, so that waiting
  * loops end. Random numbers come from the entry's seed. UUIDs come from a {@link UuidSecret}, which is generated only
  * when the call asks for a UUID. Not thread-safe.
+ *
+ * <p>An instance has one of four origins, which determines where its secret comes from:
+ *
+ * <ul>
+ *   <li>A new call reads the clock, and generates a secret on demand. {@link #renew} reuses the instance.
+ *   <li>A replay is given the recorded values, and has a secret only if one was recorded.
+ *   <li>{@link #again} repeats other inputs, and asks them for the secret and the region, so that the original records
+ *       whatever a replica has used.
+ *   <li>{@link #next} derives the seed and the secret of a nested call from those of the enclosing one.
+ * </ul>
  */
 public final class RecordedInputs {
     private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(1);

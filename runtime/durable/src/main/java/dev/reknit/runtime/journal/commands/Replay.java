@@ -33,6 +33,17 @@ import org.jspecify.annotations.Nullable;
  * Runs the logged calls of one object again, in order, without logging them again. Skips those that an abort record has
  * cancelled, and reports those that <i>diverge</i>: their effects have another hash than the original's. A replay can
  * be repeated from the same state with the same result, so a crash during it does no harm.
+ *
+ * <p>A declaration record supplies the methods and argument classes for the calls after it. Each call, or <i>entry</i>,
+ * then takes three steps:
+ *
+ * <ol>
+ *   <li>{@link #checkBefore} compares the {@link Journal}'s running hash with the one that the original started from. A
+ *       difference at the first call means that records are missing; a later one is a divergence.
+ *   <li>The woven method is invoked with the recorded arguments, time and randomness. {@link Journal#replayNext} tells
+ *       its gate to append nothing, and to leave the digest of the call in {@link Journal#lastDone}.
+ *   <li>{@link #compare} checks that digest against the entry.
+ * </ol>
  */
 public final class Replay implements RecordReader {
     private final Journal journal;
