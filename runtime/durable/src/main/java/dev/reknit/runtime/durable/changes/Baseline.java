@@ -6,6 +6,10 @@ package dev.reknit.runtime.durable.changes;
  *
  * <p>While a checkpoint file is being written, records still build on the previous saved state, since the write may
  * fail.
+ *
+ * <p>A record moves the baseline at once, by {@link #logged}. A file takes three steps: {@link #fileEncoded} with the
+ * lock, {@link #fileWritten} without it, and {@link #adoptFile} by a later holder of the lock. If a record was logged
+ * between the first and the last step, it is newer than the file, and remains the baseline.
  */
 public final class Baseline {
     /** Stands for no position. */

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * and adds them to the {@link PendingChanges}. The log reports a tracked part as <i>changed</i>. It reports an
  * untracked part as <i>copied</i> if it has copied the part as a precaution, so that only a comparison shows a change.
  * A part is <i>touched</i> if the log itself has found that unwoven code changed it. Guarded by the object's lock.
+ *
+ * <p>Each of the {@code read} methods has the undo log pass its entries to the overridden methods, which set
+ * {@link #foundChange}. A transaction calls those methods directly. Note that {@code table.isChanged} is not a pure
+ * query: it also replaces the part's fingerprint, so a comparison finds each change only once.
  */
 public final class CallChanges implements ChangedObjects {
     private final ObjectTable table;
@@ -181,6 +185,11 @@ public final class CallChanges implements ChangedObjects {
         }
     }
 
+    /**
+     * Handles an object that the call may have changed. A numbered part is compared with its fingerprint. An object
+     * without a number has no fingerprint, but the call may have added it to the state. So it is watched through its
+     * mark, or else remembered as a candidate, and the {@link Source} decides whether it counts as a change.
+     */
     @Override
     public void copied(Object object) {
         refreshWatched(object);
@@ -211,6 +220,10 @@ public final class CallChanges implements ChangedObjects {
         foundChange |= source.assumesChange();
     }
 
+    /**
+     * Notes an object that may belong to another durable object: its mark is not this keeper's, or it has no mark and
+     * no number here while some state has registered itself as the owner of such objects.
+     */
     private void noteIfForeign(Object object) {
         metForeign |= object instanceof Marked marked
                 ? marked.reknit$mark() != 0 && !table.keeper().keeps(marked)
@@ -241,6 +254,8 @@ public final class CallChanges implements ChangedObjects {
             }
             return false;
         }
+        // The sign bit is the watched flag. If it is set, another keeper expects to be notified of this write, and the
+        // object counts here only if this table has numbered it too.
         boolean isWatched = marked.reknit$mark() < 0;
         if (isWatched) {
             Keeper.written(marked);

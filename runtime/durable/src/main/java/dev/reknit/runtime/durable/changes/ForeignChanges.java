@@ -21,6 +21,18 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain dev.reknit.runtime.durable shared store}. These changes are saved already, so they are not tracked; they
  * only move the {@link Baseline}. This class also keeps part numbers unique among the processes. Guarded by the
  * object's lock, unless stated otherwise.
+ *
+ * <p>The copy in this process catches up in one of two ways:
+ *
+ * <ul>
+ *   <li>In place: {@link #canApply}, then {@link #apply} for each record, then {@link #finish}.
+ *   <li>If that is impossible, the object is recovered again, and gets a new instance of this class. The old instance
+ *       gives up its live parts by {@link #takeParts}, and the new one starts with {@link #recovering}. If
+ *       {@link #continuesNumbersOf} is true, recovery reuses those parts, so that references to them stay valid.
+ * </ul>
+ *
+ * <p>Only the parts up to {@link #highestCommitted} are reused. A higher number comes from a write of this process that
+ * the database may never have committed, so another process may have given it to a different part.
  */
 public final class ForeignChanges {
     private final UnsavedState state;
@@ -57,7 +69,12 @@ public final class ForeignChanges {
         return state.hasCheckpoint() && patch.isPossible() && state.watchList().suspend(this::isUnchanged);
     }
 
-    /** Encodes the reported changes to see whether they are real. Many are not, such as a read of an array. */
+    /**
+     * Returns whether the live state equals the saved one. Many reported changes are not real, such as a read of an
+     * array, so this encodes them into a trial record that is never appended. {@link UnsavedState} requires an outcome
+     * for each encoded record. One with contents is reported as failed, which leaves the changes pending. An empty one
+     * is reported as appended at the baseline's own position, which clears the false reports.
+     */
     private boolean isUnchanged() {
         boolean unused = state.compareBeforeCall();
         state.compareIfSmall();
@@ -75,6 +92,7 @@ public final class ForeignChanges {
             return false;
         }
         state.recordAppended(record, pending.baseline().position());
+        // Another thread may have written a part while it was encoded, which makes that part pending again.
         verifications.verifyRecord(pending.found);
         return !pending.mayHaveNewParts();
     }

@@ -4,6 +4,11 @@ package dev.reknit.runtime.durable.changes;
  * Decides when an object has journaled so many changes, relative to the size of its state, that it needs a checkpoint.
  * This bounds memory: both the running application and recovery hold the changes since the last checkpoint file,
  * including objects that have left the state since.
+ *
+ * <p>{@link #bytes} and {@link #records} count the object's journal records since the last {@link #reset}. An object
+ * with files is reset when a file is encoded, and {@link #needsCheckpoint} says when the next is due. A small object
+ * that is kept in packs gets no files. It logs its whole state again when {@link #needsImage} says so, and is reset
+ * then.
  */
 public final class LogVolume {
     private static final long LIMIT = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);

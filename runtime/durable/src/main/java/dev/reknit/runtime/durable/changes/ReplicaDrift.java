@@ -2,6 +2,11 @@ package dev.reknit.runtime.durable.changes;
 
 /**
  * Tracks whether one replica has changes that the others lack. Guarded by the object's lock, unless stated otherwise.
+ *
+ * <p>Replicas in one process stay equal by executing the same calls. Any other change sets {@link #diverged}, so that
+ * the affected standbys count as behind and get a new state; {@link #markInSync} then clears the flag. A replicated
+ * call exempts its own changes in two ways: it sets {@link #leading} while the primary executes the body, and calls
+ * {@link #repeated} before its scope ends, so that {@link #committed} ignores the change.
  */
 public final class ReplicaDrift {
     private volatile boolean diverged;

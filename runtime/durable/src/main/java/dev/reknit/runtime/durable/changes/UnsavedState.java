@@ -28,6 +28,16 @@ import org.jspecify.annotations.Nullable;
  * {@link #recordFailed}, all under one hold of the lock. The rest of a commit uses the {@link CommitView}, and a
  * checkpoint the {@link CheckpointView}.
  *
+ * <p>After recovery, {@link #resumeAt} sets the baseline if the next save can be incremental, and
+ * {@link #startTracking} follows. A call that logs effects runs {@link #collect} after its body. A command runs
+ * {@link #compareBeforeCall} before its body, since its replay must start from the same state.
+ *
+ * <p>Writes to tracked parts are reported by the undo log, or to the {@code written} methods. Untracked parts must be
+ * compared with their fingerprints in the {@link #table}: {@code compares()} says that there are such parts, and
+ * {@code comparesLittle()} that every call can afford to compare them all. Otherwise a call normally compares only the
+ * {@link WatchList}. A difference goes to {@code pending.found} if a save follows anyway, or else to
+ * {@code pending.foundOutside}, which also arranges a save.
+ *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 public final class UnsavedState implements CommitView, CheckpointView, ObjectTable.Listener {
@@ -353,6 +363,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         numberedBefore = table.last();
         Object self = Objects.requireNonNull(object().object());
+        // A packed object gets no files, so an occasional whole record limits what its recovery has to read.
         if (volume.needsImage()
                 && !pending.changed().isEmpty()
                 && binding.listener().isPacked()) {
@@ -521,6 +532,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
                 pending.markFileStale();
             });
         }
+        // An expensive comparison is skipped if the whole state will be written anyway.
         if (!pending.isFileStale() || pending.changed().isKnown() || table.comparesLittle()) {
             table.compare(
                     each -> willBeWritten(each, logsFirst),

@@ -49,6 +49,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Once a part was dropped, a background comparison of all untracked parts follows the calls, so a limit only delays
  * the saving of a write. Guarded by the object's lock, unless stated otherwise.
+ *
+ * <p>The first three rows are the queues {@link #handedOut}, {@link #contained} and {@link #arguments}; the last is
+ * {@link #HELD_BY_THREAD}. For example, a getter returns an array of the state:
+ *
+ * <ol>
+ *   <li>{@link #addResult} queues the array, and has the listener schedule a comparison in case no call follows.
+ *   <li>The caller writes an element. {@link #compareHandedOut} finds that, in the next call or in the background.
+ *   <li>A call trims the queue only after comparing it. If that removes the array, {@link #hasDropped} is set, and
+ *       stays set because the caller may hold the array indefinitely. {@link #compareDroppedStep} then finds later
+ *       writes.
+ * </ol>
  */
 public final class WatchList {
     private static final int MAX_HANDED_OUT = 64;
@@ -289,6 +300,7 @@ public final class WatchList {
      * @return whether one of the parts was never saved, so that there is nothing to compare it with
      */
     boolean compareHandedOut(boolean byCall, Consumer<Object> changed, Consumer<Object> unchanged) {
+        // Large parts are normally skipped, but not if another thread may have changed them on behalf of the call.
         boolean withLarge = byCall && readDuringCall;
         if (withLarge) {
             readDuringCall = false;

@@ -29,6 +29,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes one checkpoint of an object: encodes its changes in memory while calls wait, then writes the file while they
  * continue. It runs on the store's checkpoint writer, so there is one at a time. The caller keeps the object reachable.
+ *
+ * <p>A task is used once. Its steps pass their results on in fields:
+ *
+ * <ol>
+ *   <li>{@link #run} takes the object's lock, unless nothing has changed.
+ *   <li>{@link #encodeAndUnlock} takes the pending changes from the state, and encodes them. For a small keyed object,
+ *       it may append them to the journal instead, and no file follows.
+ *   <li>{@link #write} fills the file.
+ *   <li>{@link #registerFile} makes it the base of the next file, prunes and merges older ones, and lists it in the
+ *       journal.
+ * </ol>
+ *
+ * <p>After a failure, {@link #restoreChanges} makes the taken changes pending again.
  */
 final class CheckpointTask {
     /**
@@ -54,7 +67,11 @@ final class CheckpointTask {
 
     private int attempt = 1;
     private CheckpointView unsaved;
+
+    /** The count of changes that was taken from the object's measures. A failure adds it back. */
     private long changeCount;
+
+    /** The journal position of the state in the file. Recovery applies the records after it. */
     private long position;
     private long pauseNanos;
 
@@ -226,6 +243,11 @@ final class CheckpointTask {
         }
     }
 
+    /**
+     * Encodes the file and its header; returns false if nothing has changed. With {@code logsFirst}, the changes are
+     * committed to the journal before the file gets them, so that recovery can do without a damaged file. The file then
+     * has the position of that record. Otherwise its position is chosen after the encoding.
+     */
     private boolean encode(Object self) {
         ObjectLog log = object.log();
         store.storage().hasten(log.last()); // Overlaps the journal write with encoding the state.
@@ -275,6 +297,7 @@ final class CheckpointTask {
         return true;
     }
 
+    /** Returns the file that an increment can build on; null if a full checkpoint is needed. */
     private @Nullable StoredCheckpoint chooseBase(ChangedParts parts) {
         StoredCheckpoint newest = journal.newestFile();
         List<StoredCheckpoint> chain = newest == null || !parts.isKnown()

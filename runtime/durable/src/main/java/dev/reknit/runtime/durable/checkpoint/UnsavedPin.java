@@ -23,6 +23,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The object is also pinned while it <i>may</i> have such changes: from the time a caller obtains an untracked part,
  * such as an array, which is then {@linkplain WatchList watched}, until that part has been compared. Thread-safe.
+ *
+ * <p>One timer serves both purposes:
+ *
+ * <ol>
+ *   <li>{@link #changed} or {@link #partWatched} pins the object, and starts the timer.
+ *   <li>{@link #elapsed} compares the watched parts, if {@link #comparisonsLeft} is above 0.
+ *   <li>{@link #saveIf} unpins the object if no comparison and no unlogged change is left. If there are such changes
+ *       and the object was idle throughout the delay, it requests a checkpoint. Otherwise the timer starts again.
+ *   <li>{@link #saved} follows a checkpoint, whoever requested it. It unpins the object, unless comparisons are left or
+ *       there are new changes.
+ * </ol>
  */
 final class UnsavedPin {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);

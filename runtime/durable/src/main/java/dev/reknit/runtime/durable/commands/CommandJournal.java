@@ -20,6 +20,16 @@ import org.jspecify.annotations.Nullable;
  * recovery, a command must run on the same state as it did originally. All other changes are therefore logged as a
  * checkpoint before the command, and the changes of a call that may not be deterministic are logged after it. Guarded
  * by the object's lock.
+ *
+ * <p>This class appends only those checkpoints; {@code CommandCall} appends the command. The order in a call is:
+ *
+ * <ol>
+ *   <li>{@link #beforeCall} logs whatever the journal lacks, including the constructed state of a new object.
+ *   <li>{@link #numberOf} lets the command refer to an argument that is a part of the state.
+ *   <li>The body runs, and the command is appended.
+ *   <li>{@link #callEnded} or {@link #innerCallEnded} notes the changed parts for the next checkpoint, and logs them at
+ *       once if {@link ReplayRisks} has found a risk. An outermost call that is not journaled has only this step.
+ * </ol>
  */
 public final class CommandJournal extends CallJournal {
     /** After this many calls on a constructed object, most of its state is new, and tracking the parts does not pay. */
@@ -89,6 +99,7 @@ public final class CommandJournal extends CallJournal {
         } else if (log.mark() != from && state.calls().read(BEFORE_BODY, log, from)) {
             state.pending().markUnlogged(); // A part that was copied as the scope opened had changed earlier.
         }
+        // If a caller holds an object without a number, only an encoding shows whether it has become a part.
         boolean anyNew = state.compareBeforeCall();
         if (differsFromJournal()) {
             state.adoptWrittenFile();
@@ -99,6 +110,7 @@ public final class CommandJournal extends CallJournal {
         if (state.baseline().isConstructed()) {
             saveConstructed(() -> constructedAt = logChanges(log, /* savesReferred= */ true));
         }
+        // Handed-out objects that still have no number are not parts of the state.
         if (anyNew) {
             state.watchList().dropUnknown();
         }
@@ -159,6 +171,10 @@ public final class CommandJournal extends CallJournal {
         logIfRisky(log, settled);
     }
 
+    /**
+     * Notes that a call has changed the state. If a replay reproduces the change, only the next file needs it.
+     * Otherwise it must also be logged before the next command.
+     */
     private void changed(boolean byCommandAlone) {
         if (byCommandAlone && !risks.isNondeterministic()) {
             unsaved().pending().markFileStale();

@@ -22,6 +22,18 @@ import org.jspecify.annotations.Nullable;
  * writes the effects of calls, and command logging writes the calls themselves. Whatever differs between the modes is a
  * method here.
  *
+ * <p>It owns the object's {@link UnsavedState}, and serves these callers:
+ *
+ * <ul>
+ *   <li>Recovery calls {@link #resume} if the next save can build on the stored state.
+ *   <li>A journaled call commits through {@link #effects}, or, as a command, begins with {@link #beforeCall}. In both
+ *       modes, {@link #callEnded} follows an outermost call that keeps its changes, whether or not it is journaled.
+ *   <li>Code that writes a record of changes calls {@link #encode}, appends the result, and calls {@link #appended}.
+ *       {@link #flush} and {@link #save} do all three.
+ *   <li>A checkpoint calls {@link #commitBeforeFile} if {@link #backsFiles} is true, writes its file, and passes that
+ *       to {@link #buildOn}.
+ * </ul>
+ *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 public abstract class CallJournal implements JournalMode {

@@ -23,6 +23,13 @@ import java.util.function.Consumer;
  * without calling that object, for example through a reference from its getter. The call does not hold that owner's
  * lock. A transaction locks the owner if it is idle, and includes it; otherwise the owner commits after the call has
  * released its locks.
+ *
+ * <p>{@link #lock} is the entry point for a transaction, and {@link #commitAfter} for a journaled call. Both look up
+ * the owners of the written objects in the undo log. They lock or commit only an owner that is the
+ * {@linkplain #isOnlyCopy only copy} of its object. If it has other copies, which may have changed meanwhile, a
+ * transaction is rejected, and a journaled call leaves the change to the owner as a write outside of calls. Neither
+ * applies if another call has used the part at the same time ({@code isUsedByAnother}), since that call may have made
+ * the change.
  */
 final class OtherOwners {
     /** The number of times that a commit waits {@linkplain CallJournal#betweenCalls briefly} for a running call. */
@@ -129,6 +136,7 @@ final class OtherOwners {
         ObjectContext owner = journal.object();
         boolean wasInterrupted = Thread.interrupted();
         try {
+            // A part with a mark is reported through its keeper. The others have to be reported here.
             parts.stream().filter(each -> !(each instanceof Marked)).forEach(journal.forCommit()::written);
             runWhenIdle(journal, () -> {
                 if (owner.saves()) {

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One running call of a journaled method, whose changes the {@link RedoJournal} commits when it returns. Encodes the
  * arguments if the method stores them, and waits for the fsync. Used by the calling thread.
+ *
+ * <p>The journal calls {@link #begin}. The woven method then writes any stored arguments between {@code arguments()}
+ * and {@link #written}, runs the body, and calls {@link #succeeded} or {@link #failed}. Both clear {@code method},
+ * which frees this instance for the next call, so that a call need not allocate one.
  */
 final class RedoCall extends JournalGate.JournaledCall {
     private final ObjectContext object;

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The redo records of an object form a chain without gaps: each applies to the state as of the previous one. No
  * record is ever cancelled, and a checkpoint file has the state as of one of them. So recovery can start at any
  * retained file, and reaches the same state.
+ *
+ * <p>A journaled call begins with {@code open}. When its body has returned, its scope calls {@code commit}, which
+ * appends the record while a failure can still roll the call back. {@link #callEnded} follows if it is the outermost
+ * call on the object. The {@link RedoCall} waits for the fsync after the scope has ended.
  */
 public final class RedoJournal extends CallJournal implements EffectLogging {
     private final ObjectLog records;
@@ -111,6 +115,10 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         }
     }
 
+    /**
+     * Returns whether the call has changed the object. If the call has committed to the journal, that is known already.
+     * The changes of any other call are read now, and left for the next record or file.
+     */
     @Override
     public boolean callEnded(UndoLog log, int from, boolean settled) {
         if (log.isCommitted()) {

@@ -29,16 +29,29 @@ import org.jspecify.annotations.Nullable;
  * Represents one store in the transaction of an atomic call (a {@linkplain dev.reknit.runtime.durable unit}). If the
  * store is the only participant, it writes one redo record. In a two-phase commit it logs the changes, followed by a
  * record that prepares or decides them. Used only by the unit's thread, which holds the locks of the objects.
+ *
+ * <p>After {@link #add} for each changed object, the calls depend on the store's role:
+ *
+ * <ul>
+ *   <li>The decider, or the only participant, gets {@link #decide} and {@link #awaitDecision}.
+ *   <li>Any other participant gets {@link #prepare} and {@link #awaitPrepared}, and {@link #finish} once the decision
+ *       is durable. If the outcome is unknown, an {@link InDoubtUnit} takes over on its own threads, or {@link #doubt}
+ *       closes the objects.
+ *   <li>A movable object whose record commits in the deciding database transaction gets {@link #stage} and
+ *       {@link #finish}.
+ * </ul>
+ *
+ * <p>In each role, {@link #takeBack} follows a failure before the decision.
  */
 final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;
     private final List<CommitTarget> objects = new ArrayList<>(2);
     private final Commit commit;
 
-    /** The last record of the unit; null if there is none. */
+    /** The last Unit record of this transaction; null if there is none, as when a redo record has sufficed. */
     private @Nullable UnitRecord lastRecord;
 
-    /** The position of that record. */
+    /** The position of the last record that was appended, of either kind. */
     private long position;
 
     /** Whether this store's records are committed as part of the deciding transaction. */
@@ -129,6 +142,11 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         write(unit, Kind.DECIDED, List.of());
     }
 
+    /**
+     * Encodes and appends the changes. {@code stores} names the decider in a prepare record, and the prepared
+     * participants in a decision. Only a {@link UnitRecord} can name other participants or removed objects; without
+     * either, a redo record suffices.
+     */
     private void write(AtomicUnit unit, Kind kind, List<String> stores) {
         commit.encode();
         objects.forEach(each -> checkSharedParts(unit, each.calls()));

@@ -31,6 +31,17 @@ import org.jspecify.annotations.Nullable;
  * Searches the undo log for the durable objects that a transaction (a {@linkplain dev.reknit.runtime.durable unit}) has
  * changed, and enlists their stores. Rejects a change to a part of an object that the unit has not locked, because
  * other threads may have seen that change, or saved it without the unit's other changes. Not thread-safe.
+ *
+ * <p>{@link #join} runs these steps when the unit commits:
+ *
+ * <ol>
+ *   <li>It locks the idle owners of changed unwoven parts. All durable objects that the unit has locked by then are the
+ *       {@link #targets}, including those that it has only read.
+ *   <li>The undo log passes its entries to the overridden methods. They add each part to its owner's pending changes,
+ *       and the owner to the set {@code changed}.
+ *   <li>The {@code add} methods extend that set by the objects whose changes the undo log does not show.
+ *   <li>Each object in the set is added to the {@link StoreParticipant} of its store, which writes the changes later.
+ * </ol>
  */
 public final class UnitChanges implements ChangedObjects {
     private final AtomicUnit unit;
@@ -310,6 +321,8 @@ public final class UnitChanges implements ChangedObjects {
                 only = each;
             }
         }
+        // The remaining candidates are not locked, so the unit is rejected if one of them still contains the part. If a
+        // locked object commits the change, they are searched only while idle, since waiting could deadlock.
         boolean hasOwner = only != null
                 || byKeeper.containsKey(keeper)
                 || (!others.isEmpty()

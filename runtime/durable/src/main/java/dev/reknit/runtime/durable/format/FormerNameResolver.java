@@ -20,6 +20,16 @@ import org.jspecify.annotations.Nullable;
  * immediately, and is recorded in the {@link CheckpointDirectory} before anything is written under the new name. That
  * record distinguishes a continuation from two unrelated states, which arise if the renamed class ran before it had
  * {@link dev.reknit.FormerNames}. Thread-safe.
+ *
+ * <p>For example, the class {@code Basket} is renamed to {@code Cart}:
+ *
+ * <ol>
+ *   <li>Before a cart is recovered, {@link #begin} finds the basket with the same key, and moves its files and records
+ *       to the cart in the indexes. The cart is now the basket's <i>successor</i>, but has no directory entry yet.
+ *   <li>After recovery, the caller enters the cart in the directory with the former name, which drops the basket's
+ *       entry.
+ *   <li>A later process may find data under both names. That entry shows it that the cart continues the basket.
+ * </ol>
  */
 public final class FormerNameResolver {
     private final StoreIndex store;
@@ -101,6 +111,11 @@ public final class FormerNameResolver {
                 + (own.key() == null ? "" : ". That abandons the states of all keys under the name " + own.name());
     }
 
+    /**
+     * Returns whether one state continues another: its entry lists the other's name, and that name has not been used
+     * independently since, as after a downgrade. Such a use shows as a directory entry of its own, or as a different id
+     * in the journal.
+     */
     private boolean descendsFrom(Identity descendant, Identity other) {
         CheckpointDirectory.Entry entry = directory.find(descendant);
         long number = journalId(other);

@@ -14,6 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Brings a state up to date from an object's redo records and checkpoints in the journal. A record is applied if it
  * contains a whole state, or contains all changes since a position that the state has already reached. Incomplete
  * checkpoints, and checkpoints with changes that were later rolled back, are skipped. Not thread-safe.
+ *
+ * <p>The caller loads the base, has this class read the later records in order, and then checks {@code gap()}. For
+ * example, with a state at position 10, a record at 14 with the base 10 is applied. If the next record has the base 17,
+ * the state at 17 is missing, and the record is skipped. Such a <i>gap</i> means that a commit is lost, unless a whole
+ * state follows.
+ *
+ * <p>Journal positions and part numbers start at 1, so 0 means "none": a record with the base 0 builds on nothing, and
+ * is a whole state. The one exception is {@link #basePrecedesJournal}.
  */
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
@@ -33,8 +41,13 @@ public final class LoggedCheckpoints implements RecordReader {
     /** The part number of the durable object itself in the newest state that was applied; 0 if none was. */
     private long root;
 
+    /** The replay hash in the last record that was applied. */
     private long hash;
+
+    /** The number of calls whose redo records were read, except during a gap. */
     private long calls;
+
+    /** The size of the applied records, from the last whole state on. */
     private long bytes;
 
     /** The position and size of the last whole state that was applied. */
@@ -70,6 +83,8 @@ public final class LoggedCheckpoints implements RecordReader {
                 // process.
                 store.awaitDurable(logged.lastCheckpoint());
             }
+            // A whole state makes the earlier records unnecessary, but only durable records can be read. Reading begins
+            // after the given position.
             long lastWholeAt = logged.lastImage();
             records.read(lastWholeAt <= store.durable() ? Math.max(position, lastWholeAt - 1) : position, this);
         }
@@ -118,9 +133,14 @@ public final class LoggedCheckpoints implements RecordReader {
         }
     }
 
-    /** Advances to a record. Returns false if the state that the record builds on is damaged or missing. */
+    /**
+     * Advances to a record. Returns false if the state that the record builds on has not been reached. {@code isCommit}
+     * is true for the changes of a redo record or a transaction, and false for any other logged checkpoint.
+     */
     private boolean advance(LoggedState next, boolean isCommit) {
         long at = next.position();
+        // After a state at position 0, the base 0 is ambiguous. A record that refers to objects which it does not
+        // contain cannot be a whole state, so it is a change of that state.
         RecoveryRule.Step step = basePrecedesJournal && position == 0 && next.base() == 0 && !next.isSelfContained()
                 ? RecoveryRule.Step.APPLY
                 : RecoveryRule.Step.of(next.base(), position);
@@ -131,6 +151,8 @@ public final class LoggedCheckpoints implements RecordReader {
             gap = 0;
             bytes = 0;
         } else if (step == RecoveryRule.Step.GAP) {
+            // Only the first skipped commit is reported. If the object has void records, the base may have been skipped
+            // because it was rolled back, so its absence does not prove damage.
             if (gap == 0 && isCommit && !Objects.requireNonNull(logged).hasAborted()) {
                 gap = at;
             }

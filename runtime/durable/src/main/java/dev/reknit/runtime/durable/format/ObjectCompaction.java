@@ -20,6 +20,16 @@ import org.jspecify.annotations.Nullable;
  * copies (<i>carries</i>) the records that cannot be merged into its entry in the new
  * {@linkplain dev.reknit.runtime.durable pack}. The entry's <i>floor</i> is the position up to which records were
  * discarded. Loads no class of the application. An instance is used once, by one thread.
+ *
+ * <p>{@link #run} returns one of three kinds of entry:
+ *
+ * <ul>
+ *   <li>Normally, a new image of the base and its changes. Only the records after the last merged one, such as
+ *       commands, are carried.
+ *   <li>If there is nothing to merge, or the base is too large, damaged, newer than {@code until} or followed by a gap,
+ *       the file or the previous image remains the base. The records after it are carried.
+ *   <li>If the previous entry only continues one in an older pack, the new entry does too, and carries all records.
+ * </ul>
  */
 public final class ObjectCompaction {
     private static final long MAX_CARRIED_BYTES =
@@ -32,8 +42,15 @@ public final class ObjectCompaction {
     private final Identity identity;
     private final ObjectSource source;
     private final @Nullable LoggedObject logged;
+
+    /** The object's entry in the existing packs; null if it has none. */
     private final @Nullable PackedObject previous;
     private final long until;
+
+    /**
+     * Whether later records come only from an object that has loaded the compacted state. Otherwise a live object may
+     * still refer to its declarations, and to parts that are unreachable now, so both have to be kept.
+     */
     private final boolean isPassive;
 
     private RecoveryRule.Base base;
@@ -129,6 +146,7 @@ public final class ObjectCompaction {
         });
         LoggedCheckpoints changes = new LoggedCheckpoints(
                 logged, base, () -> merge = new GraphMerge(), (type, bytes) -> merge.record(type, bytes));
+        // Reading starts at the last whole state, if that is within the range, since it replaces all earlier records.
         long image = logged == null ? 0 : logged.lastImage();
         source.read(image <= until ? Math.max(start, image - 1) : start, until, (position, type, data) -> {
             JournalRecord record = JournalRecord.read(position, type, data);
@@ -167,6 +185,10 @@ public final class ObjectCompaction {
         return merge.hasElementsIn(OUTBOX_CLASS, "messages");
     }
 
+    /**
+     * Creates the entry with the carried records. {@code file} is the number up to which checkpoint files are
+     * superseded. {@code hasMessages} may be false only if the state is known to have no pending outbox message.
+     */
     private PackedObject entry(long floor, long file, PackedObject.@Nullable Image image, boolean hasMessages) {
         if (isPassive && !carriesChanges() && (image != null || base.file() != null)) {
             clearCarried(); // The next object with this key declares itself again.

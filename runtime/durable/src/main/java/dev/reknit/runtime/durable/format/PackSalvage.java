@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * the tombstones. Other entries of older packs in the block's key range may be outdated, and are kept or dropped as the
  * caller specifies. If only files or log records are left of such an object, it gets an entry without a state, which
  * recovery rejects.
+ *
+ * <p>The constructor turns each pack into a <i>layer</i>: its readable entries, and the key ranges that it has lost.
+ * {@link #merge} takes each object's entry from the newest layer that has one. If a newer layer may have lost that key,
+ * {@link #replace} looks for the current state in the files and the journal. If they lack it too, the object is
+ * <i>uncertain</i>. {@link #forEachUncertain} is a dry run of the merge that {@link #write} performs.
  */
 public final class PackSalvage {
     private final StoreIndex index;
@@ -39,7 +44,11 @@ public final class PackSalvage {
 
     private final @Nullable PackRemains tombstones;
     private final List<Snapshot> replaced = new ArrayList<>();
+
+    /** The objects that have checkpoint files, a directory entry, or journal records after the packs. */
     private final NavigableSet<Identity> outsidePacks = new TreeSet<>(Identity.ORDER);
+
+    /** The identities of the objects with later records, by id. Their declarations may have been pruned. */
     private final Map<Long, Identity> names = new HashMap<>();
     private long position;
 
@@ -57,6 +66,8 @@ public final class PackSalvage {
         // A checkpoint may have reused the number of a missing pack.
         index.files().owners().forEach(owner -> index.files().of(owner).forEach(each -> files.remove(each.number())));
         position = packs.position();
+        // This is the file number of the newest pack if that was not found, and otherwise 0. If the file exists, its
+        // head is damaged, so the packs that it builds on are unknown.
         long newest = index.finder().missingNewest();
         if (newest != 0) {
             Snapshot withDamagedHead = files.get(newest);
